@@ -93,7 +93,7 @@ class CoordinatorHarness {
   void DeleteTopic(const std::string& name) {
     deleted_.push_back(topics_[name].id);
     topics_.erase(name);
-    coordinator->TopicsChanged({{name, std::nullopt}}, {}, now);
+    coordinator->TopicsChanged({{name, std::nullopt}}, {deleted_.back()}, now);
     Run();
   }
   PartitionId P(const std::string& topic, int32_t index) {

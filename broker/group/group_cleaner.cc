@@ -38,8 +38,12 @@ bool HasExpired(const Group& group, Duration retention, WallTime now) {
 }
 
 bool Selects(const v1::GroupTopicPartitions& asked, const PartitionId& partition,
-             const StoredOffset& offset) {
-  if (!asked.topic().empty() && asked.topic() != offset.topic) return false;
+             const StoredOffset& offset, const TopicView& topics) {
+  if (topics.IsDeleted(partition.topic)) return false;
+  // An undeleted topic may have another name than it had at the commit.
+  const TopicView::Named* named = topics.Find(partition.topic);
+  if (!asked.topic().empty() && asked.topic() != (named != nullptr ? named->name : offset.topic))
+    return false;
   if (!asked.topic_id().empty() && asked.topic_id() != partition.topic.ToBytes()) return false;
   return asked.partitions().empty() ||
          std::ranges::count(asked.partitions(), partition.index.value()) > 0;
@@ -147,7 +151,7 @@ absl::StatusOr<PartitionSet> GroupCleaner::OffsetsToDelete(
     if (asked.allow_partial()) ListRefused(topic, runtime_.topics(), *used, response);
     if (group == nullptr) continue;
     for (const auto& [partition, offset] : group->offsets) {
-      if (!Selects(topic, partition, offset)) continue;
+      if (!Selects(topic, partition, offset, runtime_.topics())) continue;
       if (used->contains(partition.topic)) {
         if (asked.allow_partial()) continue;
         return MakeError(

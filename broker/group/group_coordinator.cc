@@ -138,23 +138,17 @@ void GroupCoordinator::OnUndone(AppendTicket ticket, std::vector<Deferred> undon
 // --- Metadata ---
 
 void GroupCoordinator::TopicsChanged(const std::vector<TopicChange>& changes,
-                                     const std::vector<TopicId>& deleted, Now now) {
+                                     const std::vector<TopicId>& purged, Now now) {
   std::set<std::string> changed;
-  bool any_deleted = false;
-  const auto note_deleted = [&](TopicId id) {
-    deleted_topics_.insert(id);
-    any_deleted = true;
-  };
+  bool any_deleted = !purged.empty();
   for (const TopicChange& change : changes) {
     const TopicInfo* before = topics_.Find(change.name);
     if (before == nullptr ? !change.topic : change.topic && *before == *change.topic) continue;
-    if (before != nullptr && (!change.topic || before->id != change.topic->id)) {
-      note_deleted(before->id);
-    }
+    any_deleted |= before != nullptr && (!change.topic || before->id != change.topic->id);
     topics_.Set(change.name, change.topic);
     changed.insert(change.name);
   }
-  for (const TopicId& id : deleted) note_deleted(id);
+  purged_topics_.insert(purged.begin(), purged.end());
   if (!IsServing() || (changed.empty() && !any_deleted)) return;
   std::vector<std::string> groups;
   for (const auto& [name, group] : speculative().groups()) groups.push_back(name);
@@ -169,7 +163,7 @@ void GroupCoordinator::TopicsChanged(const std::vector<TopicChange>& changes,
     if (any_deleted) UpdateGroup(group, now);
   }
   if (members_.classic() != nullptr) members_.classic()->TopicsChanged(changed, now);
-  if (any_deleted) ForgetDeletedTopics();
+  if (any_deleted) ForgetPurgedTopics();
 }
 
 // Adapts all groups to the current topics. Needed after loading, and after a failed append, because
@@ -179,7 +173,7 @@ void GroupCoordinator::UpdateAllGroups(Now now) {
   std::vector<std::string> groups;
   for (const auto& [name, group] : speculative().groups()) groups.push_back(name);
   for (const std::string& group : groups) UpdateGroup(group, now);
-  ForgetDeletedTopics();
+  ForgetPurgedTopics();
 }
 
 void GroupCoordinator::UpdateGroup(const std::string& group, Now now) {
@@ -187,11 +181,11 @@ void GroupCoordinator::UpdateGroup(const std::string& group, Now now) {
   StartNewPartitionsAtZero(writer, group, topics_);
   std::vector<PartitionId> gone;
   for (const auto& [partition, offset] : speculative().Find(group)->offsets) {
-    if (deleted_topics_.contains(partition.topic)) gone.push_back(partition);
+    if (purged_topics_.contains(partition.topic)) gone.push_back(partition);
   }
   for (const PartitionId& partition : gone) writer.Put(OffsetTombstone(group, partition));
   DropPendingOffsets(writer, group,
-                     [this](const PartitionId& id) { return deleted_topics_.contains(id.topic); });
+                     [this](const PartitionId& id) { return purged_topics_.contains(id.topic); });
   if (!gone.empty()) {
     AddAction(LogLine{absl::StrCat("group ", group, ": dropped ", gone.size(),
                                    " committed offsets of deleted topics")});
@@ -209,18 +203,18 @@ void GroupCoordinator::UpdateGroup(const std::string& group, Now now) {
   Finish(writer, {}, now);
 }
 
-// A broker has up to 50 coordinators, so each keeps only the deleted topics that concern it.
-void GroupCoordinator::ForgetDeletedTopics() {
-  if (deleted_topics_.empty()) return;
+// A broker has up to 50 coordinators, so each keeps only the purged topics that concern it.
+void GroupCoordinator::ForgetPurgedTopics() {
+  if (purged_topics_.empty()) return;
   std::set<TopicId> needed;
-  const auto keep = [&](TopicId id) { needed.insert(deleted_topics_.extract(id)); };
+  const auto keep = [&](TopicId id) { needed.insert(purged_topics_.extract(id)); };
   for (const GroupImage* image : {&committed(), &speculative()}) {
     for (const auto& [name, group] : image->groups()) {
       for (const auto& [partition, offset] : group.offsets) keep(partition.topic);
       for (const auto& [key, pending] : group.pending) keep(key.first.topic);
     }
   }
-  deleted_topics_ = std::move(needed);
+  purged_topics_ = std::move(needed);
 }
 
 // --- Time ---

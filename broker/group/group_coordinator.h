@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_BROKER_GROUP_GROUP_COORDINATOR_H_
 #define CONCLAVE_BROKER_GROUP_GROUP_COORDINATOR_H_
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -59,11 +60,15 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
     // The new state of the topic; nullopt if it has been deleted.
     std::optional<TopicInfo> topic;
   };
-  // Before Load(), pass in all topics and the known ids of deleted topics. This metadata must
+  // Before Load(), pass in all topics and the known ids of purged topics. This metadata must
   // be at least as new as the record that made this broker the leader. After that, pass in only
-  // changes.
-  void TopicsChanged(const std::vector<TopicChange>& changes, const std::vector<TopicId>& deleted,
+  // changes. The coordinator drops the offsets of a topic only when it is purged.
+  void TopicsChanged(const std::vector<TopicChange>& changes, const std::vector<TopicId>& purged,
                      Now now);
+  // See TopicView::SetIsDeleted().
+  void SetIsTopicDeleted(std::function<bool(TopicId)> is_deleted) {
+    topics_.SetIsDeleted(std::move(is_deleted));
+  }
 
   // --- Members ---
 
@@ -139,14 +144,14 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
   void OnResigned(const absl::Status& why) override { sessions_.EndAll(why); }
 
   void UpdateAllGroups(Now now);
-  void ForgetDeletedTopics();
+  void ForgetPurgedTopics();
   void UpdateGroup(const std::string& group, Now now);
 
   CoordinatorConfig config_;
   Random random_;
   TopicView topics_;
   // The deleted topics whose offsets may still have to be removed.
-  std::set<TopicId> deleted_topics_;
+  std::set<TopicId> purged_topics_;
 
   PresentMembers members_{*this};
   MemberSessions sessions_{*this};

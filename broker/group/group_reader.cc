@@ -84,6 +84,7 @@ v1::FetchOffsetsResponse GroupReader::OffsetsOf(const v1::FetchOffsetsRequest& f
   if (fetch.topics().empty()) {
     if (group == nullptr) return response;
     for (const auto& [partition, offset] : group->offsets) {
+      if (runtime_.topics().IsDeleted(partition.topic)) continue;
       *response.add_offsets() = OffsetToProto(runtime_.topics(), partition, &offset);
     }
     return response;
@@ -102,7 +103,7 @@ v1::FetchOffsetsResponse GroupReader::OffsetsOf(const v1::FetchOffsetsRequest& f
         continue;
       }
       const StoredOffset* offset = nullptr;
-      if (group != nullptr) {
+      if (group != nullptr && !runtime_.topics().IsDeleted(partition->topic)) {
         const auto found = group->offsets.find(*partition);
         if (found != group->offsets.end()) offset = &found->second;
       }
@@ -123,7 +124,7 @@ void GroupReader::MarkUnstable(const v1::FetchOffsetsRequest& fetch,
   PartitionSet only_pending;
   for (const auto& [key, pending] : group->pending) {
     if (fetch.topics().empty() && !group->offsets.contains(key.first) &&
-        only_pending.insert(key.first).second)
+        !runtime_.topics().IsDeleted(key.first.topic) && only_pending.insert(key.first).second)
       *response.add_offsets() = OffsetToProto(runtime_.topics(), key.first, &pending.offset);
   }
   for (v1::CommittedOffset& offset : *response.mutable_offsets()) {
@@ -179,6 +180,7 @@ v1::GroupDescription GroupReader::DescriptionOf(const std::string& name) const {
   out.set_coordinator(runtime_.config().self.value());
   if (group == nullptr) return out;
   for (const auto& [partition, offset] : group->offsets) {
+    if (runtime_.topics().IsDeleted(partition.topic)) continue;
     *out.add_offsets() = OffsetToProto(runtime_.topics(), partition, &offset);
   }
   return out;
@@ -203,6 +205,7 @@ v1::ListGroupsResponse GroupReader::ListGroups(const v1::ListGroupsRequest& list
     }
     if (!list.with_offsets() || group == nullptr) continue;
     for (const auto& [partition, offset] : group->offsets) {
+      if (runtime_.topics().IsDeleted(partition.topic)) continue;
       v1::CommittedOffset& out = *listing.add_offsets();
       out = OffsetToProto(runtime_.topics(), partition, &offset);
       out.clear_metadata();

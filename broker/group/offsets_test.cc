@@ -294,6 +294,24 @@ TEST_F(OffsetsTest, OffsetsOfDeletedTopicsAreDropped) {
   EXPECT_EQ(harness.Fetched(harness.Fetch("g", {harness.P("u", 0)})), 8);
 }
 
+TEST_F(OffsetsTest, OffsetsAreHiddenWhileTheirTopicIsDeletedAndComeBackUnderItsNewName) {
+  EXPECT_EQ(CommitAlone(0, 42), v1::NONE);
+  const PartitionId old = harness.P("t", 0);
+  bool is_deleted = true;
+  harness.coordinator->SetIsTopicDeleted([&](TopicId id) { return is_deleted && id == old.topic; });
+  harness.SetTopic("t", 4, 2);
+  const auto all_offsets = [&] {
+    return std::get<v1::FetchOffsetsResponse>(harness.ReplyTo(harness.Fetch("g", {}))->response);
+  };
+  EXPECT_EQ(Read(0), std::nullopt);
+  EXPECT_EQ(harness.Fetched(harness.Fetch("g", {old})), std::nullopt);
+  EXPECT_EQ(all_offsets().offsets_size(), 0);
+  is_deleted = false;
+  harness.coordinator->TopicsChanged({{"old", TopicInfo{old.topic, 4}}}, {}, harness.now);
+  EXPECT_EQ(harness.Fetched(harness.Fetch("g", {old})), 42);
+  EXPECT_EQ(all_offsets().offsets(0).topic(), "old");
+}
+
 TEST_F(OffsetsTest, ATopicDeletedBetweenTwoCoordinatorsIsDroppedByTheNext) {
   EXPECT_EQ(CommitAlone(0, 42), v1::NONE);
   const PartitionId old = harness.P("t", 0);

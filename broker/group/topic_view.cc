@@ -48,7 +48,9 @@ bool MatchesAnyTopic(const std::string& pattern, const std::set<std::string>& to
 void TopicView::Set(const std::string& name, std::optional<TopicInfo> topic) {
   if (by_name_.contains(name) != topic.has_value()) matches_.clear();
   if (const auto before = by_name_.find(name); before != by_name_.end()) {
-    by_id_.erase(before->second.id);
+    // An undeleted topic may have got its new name already.
+    const auto named = by_id_.find(before->second.id);
+    if (named != by_id_.end() && named->second.name == name) by_id_.erase(named);
     by_name_.erase(before);
   }
   if (!topic) return;

@@ -2,10 +2,12 @@
 #define CONCLAVE_BROKER_GROUP_TOPIC_VIEW_H_
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 
 #include "absl/status/status.h"
 #include "common/base/types/ids.h"
@@ -37,6 +39,13 @@ class TopicView {
   // Sets the topic with this name. nullopt: the topic has been deleted.
   void Set(const std::string& name, std::optional<TopicInfo> topic);
 
+  // `is_deleted` returns true for a topic that has been deleted and can still be undeleted. Groups
+  // keep the offsets of such a topic, but clients cannot see them.
+  void SetIsDeleted(std::function<bool(TopicId)> is_deleted) {
+    is_deleted_ = std::move(is_deleted);
+  }
+  bool IsDeleted(TopicId id) const { return is_deleted_ && is_deleted_(id); }
+
   // Returns nullptr if there is no such topic.
   const TopicInfo* Find(const std::string& name) const {
     const auto found = by_name_.find(name);
@@ -52,6 +61,7 @@ class TopicView {
   const std::set<std::string>& Matching(const std::string& pattern) const;
 
  private:
+  std::function<bool(TopicId)> is_deleted_;
   std::map<std::string, TopicInfo> by_name_;
   std::map<TopicId, Named> by_id_;
   // The results of Matching() since the last topic was created or deleted.

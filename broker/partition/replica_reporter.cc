@@ -7,6 +7,7 @@ namespace conclave::broker {
 void ReplicaReporter::Update() {
   ReplicaReport report;
   report.directory = shard_.directory;
+  report.needs_room = is_short_of_space_;
   for (const PartitionId& id : partitions_.Troubled()) {
     if (const DamagedLog* damaged = partitions_.FindDamagedLog(id)) {
       report.damaged[id] = {damaged->what, /*open=*/false};
@@ -17,6 +18,7 @@ void ReplicaReporter::Update() {
       // the leader.
       report.damaged[id] = {absl::StrCat("its log cannot be created: ", creation->error.message()),
                             /*open=*/true};
+      report.needs_room = true;
     }
   }
   for (const PartitionId& id : image_.PartitionsLedBy(kNoBroker)) {

@@ -30,6 +30,10 @@ class ReplicaReporter {
 
   // Call this after anything has changed that the report contains.
   void Update();
+  // Also updates the report if the value has changed.
+  void SetShortOfSpace(bool is_short) {
+    if (std::exchange(is_short_of_space_, is_short) != is_short) Update();
+  }
   // True if the current report names a damaged replica. Damage can disappear without a change of
   // the metadata, so call Update() regularly then.
   bool HasDamage() const { return !current_.damaged.empty(); }
@@ -42,6 +46,7 @@ class ReplicaReporter {
   const SetAsideStore& set_aside_;
   const std::function<void(const ReplicaReport&)> on_change_;
   ReplicaReport current_;
+  bool is_short_of_space_ = false;
 };
 
 }  // namespace conclave::broker

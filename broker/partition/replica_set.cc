@@ -9,6 +9,7 @@
 #include "broker/log/small_files/partition_file.h"
 #include "broker/partition/replica/replica_visitor.h"
 #include "common/base/error/error.h"
+#include "common/data/config/deleted_topic_policy.h"
 #include "common/data/metadata/offsets_topic.h"
 #include "common/network/rpc/replication_payloads.h"
 
@@ -213,7 +214,7 @@ bool ReplicaSet::SkipUnassignedLog(const DataDirectory::Found& found) {
 void ReplicaSet::OnMetadata(const MetadataImage& image, const MetadataDelta& delta) {
   environment_.executor.CheckCurrent();
   image_ = image;
-  if (!delta.deleted_topics.empty()) ++step_;
+  if (!delta.purged_topics.empty() || !delta.renamed_topics.empty()) ++step_;
   if (IsReady() && has_roles_) Apply(delta);
 }
 
@@ -225,12 +226,21 @@ void ReplicaSet::SetBrokerEpoch(BrokerEpoch epoch) {
   if (IsReady()) ApplyAll();
 }
 
+log::PartitionIdentity ReplicaSet::StoredIdentityOf(const PartitionId& id) const {
+  if (const Replica* replica = partitions_.FindReplica(id)) return replica->identity();
+  const DamagedLog* damaged = partitions_.FindDamagedLog(id);
+  if (damaged != nullptr && !damaged->identity.topic.empty()) return damaged->identity;
+  // Only a checkpoint knows this log. Another topic may be stored under the topic's name.
+  const std::string& name = image_.FindTopic(id.topic)->name;
+  const bool may_be_taken = image_.feature_level() >= kUndeleteLevel;
+  return {may_be_taken ? log::UniqueTopicName(name, id.topic) : name, id.topic, id.index};
+}
+
 bool ReplicaSet::StartDirectory() {
   if (!std::exchange(has_reported_logs_, true)) {
     remover_.RemoveAllUnassigned();
     std::vector<log::PartitionIdentity> kept;
-    for (const PartitionId& id : partitions_.Ids())
-      kept.push_back({image_.FindTopic(id.topic)->name, id.topic, id.index});
+    for (const PartitionId& id : partitions_.Ids()) kept.push_back(StoredIdentityOf(id));
     shared_.start.AddShard(kept, partitions_.HasDamagedLogs());
     shared_.barrier.Reach(options_.shard.index, kLogsAreOpen);
   }
@@ -247,8 +257,8 @@ bool ReplicaSet::StartDirectory() {
   return false;
 }
 
-// A new topic may have the name of a deleted topic whose logs belong to other shards. No shard may
-// create a log before those logs are gone. Therefore, the start and each update that deletes topics
+// A new topic may have the name of a purged topic whose logs belong to other shards. No shard may
+// create a log before those logs are gone. Therefore, the start and each update that frees a name
 // are steps of the barrier. A shard reaches a step when it has moved its outdated logs away.
 void ReplicaSet::ReportProgress() {
   if (has_roles_ && !logs_.IsMoving() && !creator_.IsCreating())
@@ -282,10 +292,7 @@ void ReplicaSet::ApplyAll() {
 
 void ReplicaSet::Apply(const MetadataDelta& delta) {
   if (!delta.brokers.empty()) ApplyBrokers();
-  for (const auto& [topic, name] : delta.deleted_topics) {
-    DeletePartitionsOf(topic);
-    if (image_.deleted_topics().Contains(topic)) logs_.ForgetTopic(name, topic);
-  }
+  for (const auto& [topic, name] : delta.purged_topics) DeletePartitionsOf(topic);
   for (const PartitionId& id : delta.partitions) ApplyPartition(id);
   for (const TopicId topic : delta.topic_configs) {
     const Topic* found = image_.FindTopic(topic);
@@ -330,6 +337,10 @@ void ReplicaSet::ApplyPartition(const PartitionId& id) {
   if (!replica) {
     partitions_.SetCreating(id);
     return creator_.Request(id);
+  }
+  if (replica->topic() != topic->name) {
+    replica->Rename(topic->name, topic->deletion ? std::make_shared<TopicTraffic>()
+                                                 : opener_.traffic().Of(topic->name));
   }
   replica->SetConfig(ResolveTopicConfig(WithRequiredTopicConfigs(topic->name, topic->configs),
                                         partition->ReplicasForMinIsr()));
@@ -428,6 +439,13 @@ LogCreator::Events ReplicaSet::CreatorEvents() {
             return checkpointer_.IsStale(id) || logs_.IsMoving() ||
                    !shared_.barrier.HaveAllReached(step_);
           },
+      .naming =
+          [this] {
+            return LogNaming{image_.feature_level() >= kUndeleteLevel,
+                             [purged = image_.contents().purged_topics](TopicId id) {
+                               return purged->Contains(id);
+                             }};
+          },
       .on_created = [this](const log::PartitionIdentity& identity,
                            LogCreator::OpenedLog log) { OnLogCreated(identity, std::move(log)); },
       .on_group_created =
@@ -443,7 +461,10 @@ std::optional<log::PartitionIdentity> ReplicaSet::IdentityOfNewLog(const Partiti
   const LogCreation* creation = partitions_.FindCreation(id);
   if (creation == nullptr) return std::nullopt;
   if (options_.shard.Holds(id, image_.FindPartition(id))) {
-    return log::PartitionIdentity{image_.FindTopic(id.topic)->name, id.topic, id.index};
+    const Topic& topic = *image_.FindTopic(id.topic);
+    return log::PartitionIdentity{
+        topic.deletion ? log::UniqueTopicName(topic.name, id.topic) : topic.name, id.topic,
+        id.index};
   }
   if (!creation->error.ok()) logs_.DeleteUnfinishedLog(id);
   partitions_.Erase(id);
@@ -454,9 +475,6 @@ void ReplicaSet::OnLogCreated(const log::PartitionIdentity& identity, LogCreator
   // The broker is stopping. Its next process will find the new log.
   if (!run_state_.IsRunning()) return;
   const PartitionId id{identity.topic_id, identity.partition};
-  // Creating a log adds its topic to the directory's list of partitions. If the topic has been
-  // deleted in the meantime, the broker must remove it from that list again.
-  if (image_.deleted_topics().Contains(id.topic)) logs_.ForgetTopic(identity.topic, id.topic);
   const std::string name = log::PartitionDirectoryName(identity.topic, identity.partition);
   const absl::Status added = opener_.Add(JoinPath(directory_->path(), name), identity,
                                          std::move(log), ReplicaOpener::Origin::kCreated);
@@ -470,7 +488,7 @@ void ReplicaSet::OnLogCreated(const log::PartitionIdentity& identity, LogCreator
   }
   if (!added.ok()) return run_state_.Fail(added);
   if (image_.FindTopic(id.topic) != nullptr) return ApplyPartition(id);
-  // The topic was deleted meanwhile.
+  // The topic was purged meanwhile.
   remover_.Remove(id, DataDirectory::Quarantine::kDeleted);
 }
 
@@ -499,6 +517,7 @@ void ReplicaSet::EverySecond() {
     });
   }
   recovery_.LogProgress();
+  CheckRoomForDeletedTopics();
   logs_.ReviewDeletedLogs();
   if (!lease_.IsMetadataCurrent()) EndFollowerReads();
   if (run_state_.IsRunning() && has_roles_) {
@@ -508,6 +527,16 @@ void ReplicaSet::EverySecond() {
     if (reporter_.HasDamage()) reporter_.Update();
     if (!logs_.IsMoving()) checkpointer_.Tick(/*is_urgent=*/creator_.IsWaiting());
   }
+}
+
+void ReplicaSet::CheckRoomForDeletedTopics() {
+  // Without the metadata, the broker does not know the cluster's setting.
+  if (image_.position().index == LogIndex()) return;
+  const FreeSpace& space = opener_.space();
+  const uint64_t wanted = DeletedTopicPolicy::Of(image_.ClusterConfigs()).free_bytes_min;
+  const bool is_short = space.free_bytes() < std::max(wanted, space.reserved_bytes());
+  remover_.SetNeedsRoom(is_short);
+  reporter_.SetShortOfSpace(is_short);
 }
 
 void ReplicaSet::EndFollowerReads() {

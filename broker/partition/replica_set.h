@@ -204,6 +204,8 @@ class ReplicaSet {
   bool SkipUnassignedLog(const DataDirectory::Found& found);
   // Returns false while the directory is not ready; ApplyAll() is then called again.
   bool StartDirectory();
+  // Returns the identity under which the directory stores an open or damaged log.
+  log::PartitionIdentity StoredIdentityOf(const PartitionId& id) const;
   void ReportProgress();
   void OnProgressOfOthers();
   void EndRoles();
@@ -222,6 +224,7 @@ class ReplicaSet {
   void RetryFailedCreations();
 
   void EverySecond();
+  void CheckRoomForDeletedTopics();
   void ApplyRetention();
   void CloseWhenIdle();
   // Ends a clean stop of a broker whose partitions have not had a role yet. If the previous stop

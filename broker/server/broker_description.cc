@@ -48,7 +48,7 @@ v1::DescribeBrokerResponse DescribeShard(Shard& shard, int directory,
     const Replica* replica = replicas.Find(id);
     if (replica == nullptr) continue;
     v1::CompactionFailure& described = *response.add_compaction_failures();
-    described.set_topic(replica->identity().topic);
+    described.set_topic(replica->topic());
     described.set_partition(id.index.value());
     described.set_error(std::string(failure.error.message()));
     described.set_failing_for_ms((now - failure.since).milliseconds());

@@ -70,7 +70,7 @@ void UseListener(const std::string& name, v1::DescribeClusterResponse& response)
 std::string NameIfVisible(const MetadataImage& image, Permissions& permissions,
                           const security::ClientActivity::Topic& used) {
   const auto id = used.is_id ? TopicId::FromBytes(used.key) : std::nullopt;
-  const Topic* topic = id ? image.FindTopic(*id) : image.FindTopic(used.key);
+  const Topic* topic = id ? image.FindVisibleTopic(*id) : image.FindTopic(used.key);
   const bool is_visible =
       topic != nullptr &&
       permissions.Allows(v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_TOPIC, topic->name);

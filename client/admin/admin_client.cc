@@ -53,6 +53,9 @@ void AdminClient::DeleteTopics(v1::DeleteTopicsRequest request,
     return Call(admin_methods::kDeleteTopics, std::move(request), Repeatable::kYes,
                 std::move(done));
   }
+  // The controller must see that a purge has no id, because a deleted topic may have the same name.
+  if (request.purge())
+    return Call(admin_methods::kDeleteTopics, std::move(request), Repeatable::kNo, std::move(done));
   v1::DescribeTopicsRequest describe;
   *describe.mutable_names() = request.names();
   DescribeTopics(
@@ -67,6 +70,30 @@ void AdminClient::DeleteTopics(v1::DeleteTopicsRequest request,
         }
         Call(admin_methods::kDeleteTopics, std::move(request), repeatable, std::move(done));
       });
+}
+
+void AdminClient::ListDeletedTopics(v1::ListDeletedTopicsRequest request,
+                                    Done<v1::ListDeletedTopicsResponse> done) {
+  Call(admin_methods::kListDeletedTopics, std::move(request), Repeatable::kYes, std::move(done));
+}
+
+void AdminClient::UndeleteTopic(v1::UndeleteTopicRequest request,
+                                Done<v1::UndeleteTopicResponse> done) {
+  // With the id, a repetition succeeds and changes nothing.
+  if (!request.topic_id().empty())
+    return Call(admin_methods::kUndeleteTopic, std::move(request), Repeatable::kYes,
+                std::move(done));
+  ListDeletedTopics({}, [this, request = std::move(request), done = std::move(done)](
+                            absl::StatusOr<v1::ListDeletedTopicsResponse> deleted) mutable {
+    if (!deleted.ok()) return done(deleted.status());
+    const auto& topics = deleted->topics();
+    const bool is_known = std::ranges::count(topics, request.name(), &v1::DeletedTopic::name) == 1;
+    if (is_known)
+      request.set_topic_id(
+          std::ranges::find(topics, request.name(), &v1::DeletedTopic::name)->topic_id());
+    Call(admin_methods::kUndeleteTopic, std::move(request),
+         is_known ? Repeatable::kYes : Repeatable::kNo, std::move(done));
+  });
 }
 
 void AdminClient::CreatePartitions(v1::CreatePartitionsRequest request,

@@ -59,6 +59,9 @@ class AdminClient {
   // The response contains the result of each topic; see admin.proto.
   void CreateTopics(v1::CreateTopicsRequest request, Done<v1::CreateTopicsResponse> done);
   void DeleteTopics(v1::DeleteTopicsRequest request, Done<v1::DeleteTopicsResponse> done);
+  void ListDeletedTopics(v1::ListDeletedTopicsRequest request,
+                         Done<v1::ListDeletedTopicsResponse> done);
+  void UndeleteTopic(v1::UndeleteTopicRequest request, Done<v1::UndeleteTopicResponse> done);
   void CreatePartitions(v1::CreatePartitionsRequest request,
                         Done<v1::CreatePartitionsResponse> done);
   void ReassignPartitions(v1::ReassignPartitionsRequest request,

@@ -23,7 +23,7 @@ ClusterModel::ClusterModel(const MetadataContents& metadata, const LoadTracker& 
   for (const auto& [topic_id, topic] : *metadata.topics) {
     for (size_t i = 0; i < topic->partitions.size(); ++i) {
       const PartitionId id{topic_id, PartitionIndex(static_cast<int32_t>(i))};
-      AddItem(id, topic->partitions[i], loads.LoadOf(id));
+      AddItem(id, topic->partitions[i], topic->deletion.has_value(), loads.LoadOf(id));
     }
   }
   FindStuckMoves(absences, loads);
@@ -71,11 +71,12 @@ void ClusterModel::AddNode(const Broker& broker, size_t rack, const BalanceState
   }
 }
 
-void ClusterModel::AddItem(const PartitionId& id, const Partition& partition,
+void ClusterModel::AddItem(const PartitionId& id, const Partition& partition, bool is_deleted,
                            const LoadTracker::PartitionLoad& load) {
   Item item;
   item.id = id;
   item.state = &partition;
+  item.is_deleted = is_deleted;
   item.has_size = load.bytes.has_value();
   item.bytes = static_cast<double>(load.bytes.value_or(0));
   item.load = {item.bytes + kBaseBytes, load.traffic};

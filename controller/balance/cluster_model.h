@@ -70,6 +70,8 @@ class ClusterModel {
   struct Item {
     PartitionId id;
     const Partition* state = nullptr;
+    // True if the topic is deleted. Only a repair or a decommission is a reason to copy it.
+    bool is_deleted = false;
     // The disks of the replicas, that of the preferred leader first; now and before the plan.
     std::vector<size_t> disks;
     std::vector<size_t> initial;
@@ -111,7 +113,8 @@ class ClusterModel {
   bool IsSettled(const Item& item, size_t position) const;
   // Returns true if a goal other than a repair or a decommission may move the replica.
   bool MayMove(const Item& item, size_t position) const {
-    return !item.is_fixed && !item.state->is_placed_by_hand && IsSettled(item, position);
+    return !item.is_fixed && !item.is_deleted && !item.state->is_placed_by_hand &&
+           IsSettled(item, position);
   }
   // Returns true if the replica on the node may move to another directory of that broker.
   bool MayChangeDirectory(const Item& item, size_t node) const {
@@ -136,7 +139,7 @@ class ClusterModel {
  private:
   void AddNode(const Broker& broker, size_t rack, const BalanceState& state,
                const LoadTracker& loads, const Absences& absences);
-  void AddItem(const PartitionId& id, const Partition& partition,
+  void AddItem(const PartitionId& id, const Partition& partition, bool is_deleted,
                const LoadTracker::PartitionLoad& load);
   void FindStuckMoves(const Absences& absences, const LoadTracker& loads);
   Space& EditSpace(size_t disk) { return spaces_[disks_[disk].space]; }

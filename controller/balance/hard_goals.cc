@@ -140,7 +140,8 @@ void Relieve(ClusterModel& model, size_t full, Obstacles& obstacles) {
       const Item& item = model.items()[items[takes_any ? items.size() - 1 - i : i]];
       const auto position =
           static_cast<size_t>(std::ranges::find(item.disks, full) - item.disks.begin());
-      if (position == item.disks.size() || item.bytes < ClusterModel::kBaseBytes) continue;
+      if (position == item.disks.size() || item.is_deleted || item.bytes < ClusterModel::kBaseBytes)
+        continue;
       if (!takes_any && item.bytes > 2 * model.ExcessOf(disk)) continue;
       const int in_rack = model.OthersInRack(item, position, model.nodes()[disk.node].rack);
       auto to = FindOtherDirectory(model, item, position, Fill::kWithMargin);
@@ -178,7 +179,7 @@ void SpreadOverRacks(ClusterModel& model, Obstacles& obstacles) {
     brokers[node.rack] += HasWorkingDisk(model, node) ? 1 : 0;
   for (size_t index = 0; index < model.items().size(); ++index) {
     const Item& item = model.items()[index];
-    while (!item.state->IsMoving() && !item.is_fixed) {
+    while (!item.state->IsMoving() && !item.is_fixed && !item.is_deleted) {
       const size_t position = MostCrowded(model, item);
       if (!HasBetterRack(model, item, position, brokers)) break;
       const ClusterModel::Node& node = model.NodeAt(item, position);

@@ -106,6 +106,14 @@ std::vector<v1::BlockedMoves> Obstacles::Describe(const MetadataContents& metada
     blocked.set_broker_id(broker.value());
     std::tie(*blocked.mutable_cause(), *blocked.mutable_next_step()) =
         TextsOf(reason, cause, metadata.brokers.at(broker), config);
+    const auto is_deleted = [&](const PartitionId& id) {
+      return metadata.topics->at(id.topic)->deletion.has_value();
+    };
+    if (std::ranges::any_of(partitions, is_deleted)) {
+      blocked.mutable_next_step()->append(
+          ". Partitions with ~deleted in their names belong to deleted topics; 'conclave topic "
+          "delete NAME --purge' removes them");
+    }
     blocked.set_partitions(static_cast<int32_t>(partitions.size()));
     for (size_t i = 0; i < std::min(partitions.size(), kMaxExamples); ++i)
       blocked.add_examples(PartitionName(metadata, partitions[i]));

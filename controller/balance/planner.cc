@@ -20,7 +20,9 @@ void ExplainImbalance(const ClusterModel& model, v1::MoveReason reason, size_t n
   for (const size_t index : model.nodes()[node].partitions) {
     const ClusterModel::Item& item = model.items()[index];
     const size_t position = *model.PositionOn(item, node);
-    if ((reason == v1::MOVE_REASON_LEADERS && position > 0) || item.state->IsMoving()) continue;
+    if ((reason == v1::MOVE_REASON_LEADERS && position > 0) || item.state->IsMoving() ||
+        item.is_deleted)
+      continue;
     if (item.state->is_placed_by_hand) {
       obstacles.Add(reason, model.nodes()[node].id, Obstacles::Cause::kPlacedByHand, item.id);
     } else if (!model.IsSettled(item, position)) {

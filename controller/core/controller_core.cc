@@ -20,6 +20,9 @@
 #include "controller/core/recovery/history_check.h"
 #include "controller/core/topics/partition_creation.h"
 #include "controller/core/topics/topic_changes.h"
+#include "controller/core/topics/topic_deletion.h"
+#include "controller/core/topics/topic_purge.h"
+#include "controller/core/topics/topic_undeletion.h"
 
 namespace conclave::controller {
 
@@ -215,6 +218,7 @@ absl::StatusOr<Change<v1::BrokerHeartbeatReply>> ControllerCore::Heartbeat(
         std::ranges::any_of(broker.directories, &BrokerDirectory::cannot_write);
     if (reports || was_impaired) change.batches = ActOnReports(broker, now);
     if (change.batches.empty()) change.batches = GrowOffsetsTopicIfDue(now);
+    if (change.batches.empty()) change.batches = PurgeDueTopics(speculative_, reports_, now);
   }
 
   const Broker* visible = committed_.FindBroker(id);
@@ -392,19 +396,30 @@ absl::StatusOr<Change<v1::AllocateProducerIdsResponse>> ControllerCore::Allocate
 absl::StatusOr<Change<v1::CreateTopicsResponse>> ControllerCore::CreateTopics(
     const v1::CreateTopicsRequest& request, Requester requester, Now now) {
   RETURN_IF_ERROR(CheckActive());
-  return controller::CreateTopics(speculative_, reports_, request, requester, random_, now);
+  auto change = controller::CreateTopics(speculative_, reports_, request, requester, random_, now);
+  PurgeForNewPartitions(speculative_, now, change.batches);
+  return change;
 }
 
 absl::StatusOr<Change<v1::DeleteTopicsResponse>> ControllerCore::DeleteTopics(
     const v1::DeleteTopicsRequest& request, Requester requester, Now now) {
   RETURN_IF_ERROR(CheckActive());
-  return controller::DeleteTopics(speculative_, request, requester, now);
+  return controller::DeleteTopics(speculative_, reports_, request, requester, now);
+}
+
+absl::StatusOr<Change<v1::UndeleteTopicResponse>> ControllerCore::UndeleteTopic(
+    const v1::UndeleteTopicRequest& request, Now now) {
+  RETURN_IF_ERROR(CheckActive());
+  return controller::UndeleteTopic(speculative_, reports_, request, now);
 }
 
 absl::StatusOr<Change<v1::CreatePartitionsResponse>> ControllerCore::CreatePartitions(
     const v1::CreatePartitionsRequest& request, Now now) {
   RETURN_IF_ERROR(CheckActive());
-  return controller::CreatePartitions(speculative_, reports_, request, random_, now);
+  ASSIGN_OR_RETURN(auto change,
+                   controller::CreatePartitions(speculative_, reports_, request, random_, now));
+  PurgeForNewPartitions(speculative_, now, change.batches);
+  return change;
 }
 
 absl::StatusOr<Change<v1::ReassignPartitionsResponse>> ControllerCore::ReassignPartitions(

@@ -142,6 +142,8 @@ class ControllerCore {
       const v1::CreateTopicsRequest& request, Requester requester, Now now);
   absl::StatusOr<Change<v1::DeleteTopicsResponse>> DeleteTopics(
       const v1::DeleteTopicsRequest& request, Requester requester, Now now);
+  absl::StatusOr<Change<v1::UndeleteTopicResponse>> UndeleteTopic(
+      const v1::UndeleteTopicRequest& request, Now now);
   absl::StatusOr<Change<v1::CreatePartitionsResponse>> CreatePartitions(
       const v1::CreatePartitionsRequest& request, Now now);
   absl::StatusOr<Change<v1::ReassignPartitionsResponse>> ReassignPartitions(

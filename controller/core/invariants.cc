@@ -150,7 +150,8 @@ absl::Status CheckEveryPartitionHasLeader(const MetadataImage& image) {
         partition.flush_policy == v1::FLUSH_POLICY_FSYNC &&
         std::ranges::any_of(partition.stopped_uncleanly,
                             [&](BrokerId broker) { return IsUnfenced(image, broker, partition); });
-    const bool any = unclean != configs.end() && unclean->second == "true" && !awaits_comparison;
+    const bool any = unclean != configs.end() && unclean->second == "true" && !awaits_comparison &&
+                     !image.FindTopic(id.topic)->deletion;
     for (const PartitionReplica& replica : partition.replicas) {
       const Broker* broker = image.FindBroker(replica.broker);
       if (image.IsEligible(broker->id, partition) &&

@@ -25,6 +25,8 @@ constexpr Metric kMissingBrokers{
 constexpr Metric kTopics{"conclave_topics", MetricType::kGauge, "The number of topics."};
 constexpr Metric kPartitions{"conclave_partitions", MetricType::kGauge,
                              "The number of partitions."};
+constexpr Metric kDeletedTopics{"conclave_deleted_topics", MetricType::kGauge,
+                                "The number of deleted topics that can still be undeleted."};
 constexpr Metric kOffline{
     "conclave_partitions_offline", MetricType::kGauge,
     "The number of partitions without a leader, which can be neither written nor read."};
@@ -71,13 +73,13 @@ constexpr Metric kBalanceWaiting{"conclave_balance_planned_partitions", MetricTy
 constexpr Metric kBalanceBlocked{"conclave_balance_blocked_partitions", MetricType::kGauge,
                                  "The number of partitions that should move but cannot, by goal."};
 
-constexpr const Metric* kAll[] = {&kActive,         &kBrokers,         &kTopics,
-                                  &kPartitions,     &kOffline,         &kUnderMinimum,
-                                  &kAtMinimum,      &kUnderReplicated, &kElections,
-                                  &kLogEntries,     &kSnapshotIndex,   &kSnapshotFailures,
-                                  &kFull,           &kFeatureLevel,    &kMoving,
-                                  &kRackRule,       &kBalancePaused,   &kBalanceRemaining,
-                                  &kBalanceWaiting, &kBalanceBlocked,  &kMissingBrokers};
+constexpr const Metric* kAll[] = {
+    &kActive,           &kBrokers,       &kTopics,           &kPartitions,
+    &kDeletedTopics,    &kOffline,       &kUnderMinimum,     &kAtMinimum,
+    &kUnderReplicated,  &kElections,     &kLogEntries,       &kSnapshotIndex,
+    &kSnapshotFailures, &kFull,          &kFeatureLevel,     &kMoving,
+    &kRackRule,         &kBalancePaused, &kBalanceRemaining, &kBalanceWaiting,
+    &kBalanceBlocked,   &kMissingBrokers};
 
 void AddBrokers(const MetadataImage& image, MetricSamples& samples) {
   std::map<std::string, double> states{{"active", 0}, {"fenced", 0}, {"stopping", 0}};
@@ -91,6 +93,7 @@ void AddBrokers(const MetadataImage& image, MetricSamples& samples) {
 void AddPartitions(const MetadataImage& image, MetricSamples& samples) {
   std::map<v1::HealthProblem, double> problems;
   for (const auto& [id, topic] : image.topics()) {
+    if (topic->deletion) continue;
     for (const Partition& partition : topic->partitions) ++problems[ProblemOf(*topic, partition)];
   }
   const double under_minimum = problems[v1::HEALTH_PROBLEM_PARTITIONS_UNDER_MINIMUM];
@@ -138,8 +141,9 @@ void AddControllerMetrics(const MetadataImage& image, bool is_active,
   samples.Add(kElections, static_cast<double>(elections.unclean()), {{"kind", "unclean"}});
   if (!is_active) return;
   samples.Add(kFeatureLevel, image.feature_level());
-  samples.Add(kTopics, static_cast<double>(image.topics().size()));
-  samples.Add(kPartitions, static_cast<double>(image.partition_count()));
+  samples.Add(kTopics, static_cast<double>(image.visible_topic_count()));
+  samples.Add(kPartitions, static_cast<double>(image.visible_partition_count()));
+  samples.Add(kDeletedTopics, static_cast<double>(image.deleted_topics().size()));
   AddBrokers(image, samples);
   AddPartitions(image, samples);
 }

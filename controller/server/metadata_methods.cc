@@ -8,6 +8,7 @@
 #include "common/network/rpc/security_methods.h"
 #include "common/security/scram/scram_keys.h"
 #include "controller/balance/decommissions.h"
+#include "controller/core/base/deleted_topics.h"
 #include "controller/core/health/describe.h"
 #include "controller/security/acl_changes.h"
 #include "controller/security/quota_changes.h"
@@ -31,6 +32,11 @@ void AddAdminMethods(MethodRegistrar& methods, ControllerCore& core) {
   methods.AddChange(admin_methods::kDeleteTopics, [&core](const auto& request, Now now) {
     return core.DeleteTopics(request, Requester::kUser, now);
   });
+  methods.AddChange(admin_methods::kUndeleteTopic, [&core](const auto& request, Now now) {
+    return core.UndeleteTopic(request, now);
+  });
+  methods.AddRead(admin_methods::kListDeletedTopics,
+                  [&core](const auto&) { return ListDeletedTopics(core.committed()); });
   methods.AddChange(admin_methods::kCreatePartitions, [&core](const auto& request, Now now) {
     return core.CreatePartitions(request, now);
   });

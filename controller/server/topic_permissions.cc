@@ -90,6 +90,13 @@ void HideTopics(Permissions& permissions, const v1::DescribeTopicsRequest& reque
   for (v1::TopicDescription& topic : *response.mutable_topics()) HideParts(permissions, topic);
 }
 
+void HideTopics(Permissions& permissions, const v1::ListDeletedTopicsRequest&,
+                v1::ListDeletedTopicsResponse& response) {
+  security::EraseIf(*response.mutable_topics(), [&](const v1::DeletedTopic& topic) {
+    return !permissions.Allows(v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_TOPIC, topic.name());
+  });
+}
+
 void HideNamedTopics(Permissions& permissions, v1::AlterConfigsResponse& response) {
   constexpr int kMaxListed = 1000;
   auto& deletions = *response.mutable_deletions();

@@ -31,6 +31,8 @@ Screened<v1::DeleteTopicsResponse> ScreenTopics(const MetadataImage& image,
 // an error, and any other is left out.
 void HideTopics(Permissions& permissions, const v1::DescribeTopicsRequest& request,
                 v1::DescribeTopicsResponse& response);
+void HideTopics(Permissions& permissions, const v1::ListDeletedTopicsRequest& request,
+                v1::ListDeletedTopicsResponse& response);
 
 // Shortens the list of deletions to the first 1000 topics that the client may describe.
 void HideNamedTopics(Permissions& permissions, v1::AlterConfigsResponse& response);

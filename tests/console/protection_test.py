@@ -19,6 +19,7 @@ CHANGES = {
     "AlterConfigs": {"resource": "CONFIG_RESOURCE_TOPIC", "name": "open", "set": {"segment.ms": "1h"}},
     "AlterBrokerConfigs": {"set": {"log.level": "debug"}},
     "DeleteTopics": {"names": ["open"]},
+    "UndeleteTopic": {"name": "open"},
     "SendRecord": {"topic": "open", "record": {"value": encoded("forged")}},
     "SetOffsets": {"group": "billing", "offsets": [{"topic": "open", "offset": 1, "leaderEpoch": -1}]},
     "DeleteGroup": {"group": "billing"},

@@ -43,6 +43,8 @@ KAFKA_RULES = {
 # The permissions of the gRPC methods that have no API of their own in Kafka's protocol.
 METHOD_RULES = {
     "GetBalance": ("cluster", "describe"),
+    "ListDeletedTopics": ("topic", "describe"),
+    "UndeleteTopic": ("cluster", "alter"),
     "AlterBalance": ("cluster", "alter"),
     "DecommissionBroker": ("cluster", "alter"),
     "DeleteStrayLog": ("cluster", "alter"),

@@ -1,4 +1,4 @@
-"""A running broker forgets deleted topics."""
+"""A running broker forgets purged topics."""
 
 import itertools
 import pathlib
@@ -19,9 +19,9 @@ class DeletedTopicsTest(unittest.TestCase):
         for topic in ("kept", "deleted"):
             cluster.must("topic", "create", topic, "--partitions", 1)
         wait_until(lambda: listed.exists() and '"deleted"' in listed.read_text(), "the broker lists the topic")
-        cluster.must("topic", "delete", "deleted")
+        cluster.must("topic", "delete", "deleted", "--purge")
         # The broker may still be creating these logs when it learns of the deletion.
-        for command in (("create", "deleted-early", "--partitions", 100), ("delete", "deleted-early")):
+        for command in (("create", "deleted-early", "--partitions", 100), ("delete", "deleted-early", "--purge")):
             must("--bootstrap", cluster.controllers[0].address, "--client-config", f"{cluster.admin}/client.toml", "topic", *command)
         numbers = itertools.count()
 

@@ -1,5 +1,6 @@
 #include "broker/log/small_files/partition_file.h"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "absl/strings/numbers.h"
@@ -23,6 +24,12 @@ nlohmann::json ToJson(const PartitionIdentity& identity) {
 
 std::string PartitionDirectoryName(const std::string& topic, PartitionIndex partition) {
   return absl::StrCat(topic, "-", partition.value());
+}
+
+std::string UniqueTopicName(const std::string& topic, TopicId id) {
+  constexpr size_t kMaxPrefixBytes = 200;
+  return absl::StrCat(topic.substr(0, std::min(topic.find('~'), kMaxPrefixBytes)), "~",
+                      id.ToString());
 }
 
 std::optional<std::pair<std::string, PartitionIndex>> ParsePartitionDirectoryName(

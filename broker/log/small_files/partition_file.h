@@ -18,6 +18,8 @@ inline constexpr char kPartitionFile[] = "partition.json";
 // Identifies the partition to which a log directory belongs. The topic id distinguishes it from an
 // earlier topic with the same name.
 struct PartitionIdentity {
+  // The name under which the data directory stores the topic. The topic may have another name now;
+  // see PartitionList::AddTopics().
   std::string topic;
   TopicId topic_id;
   PartitionIndex partition;
@@ -27,6 +29,10 @@ struct PartitionIdentity {
 
 // Returns "topic-partition", the name of the directory for the log of a partition.
 std::string PartitionDirectoryName(const std::string& topic, PartitionIndex partition);
+
+// Returns "topic~id", which no other topic can have. A long name is shortened, so that the name of
+// the directory has at most 255 bytes.
+std::string UniqueTopicName(const std::string& topic, TopicId id);
 
 // Returns the topic and the partition in the name of a directory; nullopt if the name has another
 // form.

@@ -3,6 +3,7 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -147,6 +148,22 @@ absl::Status DataDirectory::Scan() {
     RETURN_IF_ERROR(AddFound(entry.name));
   }
   FindMissing();
+  return CheckNoLogTwice();
+}
+
+// Only an operator can cause this, by copying a log here that had another name in its directory.
+absl::Status DataDirectory::CheckNoLogTwice() const {
+  std::map<PartitionId, const Found*> first;
+  for (const Found& found : found_) {
+    const auto [other, is_new] =
+        first.try_emplace({found.identity.topic_id, found.identity.partition}, &found);
+    if (is_new) continue;
+    return MakeError(
+        v1::STORAGE_ERROR,
+        absl::StrCat(
+            other->second->directory, " and ", found.directory,
+            " are logs of the same partition. Move the outdated one out of the data directory"));
+  }
   return absl::OkStatus();
 }
 
@@ -314,8 +331,8 @@ absl::Status DataDirectory::StageWithOneSync(std::span<const log::PartitionIdent
 }
 
 absl::StatusOr<std::vector<std::string>> DataDirectory::Create(
-    std::span<const log::PartitionIdentity> identities) {
-  RETURN_IF_ERROR(list_.AddTopics(identities));
+    std::span<log::PartitionIdentity> identities, const LogNaming& naming) {
+  RETURN_IF_ERROR(list_.AddTopics(identities, naming));
   RETURN_IF_ERROR(identities.size() <= kMaxWithOwnSyncs ? StageWithOwnSyncs(identities)
                                                         : StageWithOneSync(identities));
   std::vector<std::string> directories;

@@ -29,7 +29,7 @@ namespace conclave::broker {
 //
 //   topic-0/    the log of a partition (docs/formats-log.md)
 //   new/        partitions that are being created; emptied at start
-//   deleted/    logs of deleted topics or moved partitions, by topic id; deleted after a delay
+//   deleted/    logs of purged topics or moved partitions, by topic id; deleted after a delay
 //   damaged/    logs that have lost records, while the broker copies them from another replica;
 //               deleted afterwards. "given-up.<id>.<copy>" has segments that an operator has
 //               accepted as lost; the broker never deletes them.
@@ -88,8 +88,6 @@ class DataDirectory {
   absl::Status KeepPartitions(std::span<const log::PartitionIdentity> partitions) {
     return list_.Keep(partitions);
   }
-  // Takes a deleted topic out of that list.
-  void ForgetTopic(const std::string& name, TopicId id) { list_.ForgetTopic(name, id); }
   // The broker epoch of the last process, if it stopped cleanly; otherwise nullopt.
   std::optional<BrokerEpoch> clean_stop() const { return clean_stop_; }
   // True if the machine has not been restarted since the last process wrote here.
@@ -116,11 +114,12 @@ class DataDirectory {
 
   // Creates the directories of new partitions with empty logs, and returns their paths. Each
   // directory is created completely or not at all, and needs no further sync. Creating many at once
-  // is faster, because they share syncs; MaxCreatedTogether() is the limit. Directories of other
-  // topics with the same names must have been moved away before. After an error, no directory is
-  // left in its place; if that was impossible, the next call accepts the directory as it is.
-  absl::StatusOr<std::vector<std::string>> Create(
-      std::span<const log::PartitionIdentity> identities);
+  // is faster, because they share syncs; MaxCreatedTogether() is the limit. The function may
+  // change the topic names in `identities`; see PartitionList::AddTopics(). After an error, no
+  // directory is left in its place; if that was impossible, the next call accepts the directory as
+  // it is.
+  absl::StatusOr<std::vector<std::string>> Create(std::span<log::PartitionIdentity> identities,
+                                                  const LogNaming& naming = {});
   size_t MaxCreatedTogether() const;
   // Moves a new directory back to new/, because its log could not be opened. Needs no file
   // descriptor.
@@ -195,6 +194,8 @@ class DataDirectory {
                                                          PartitionIndex partition,
                                                          const absl::Status& why);
   absl::Status MoveToStray(const std::string& name, const std::string& why);
+  // Returns an error if two directories have the log of the same partition.
+  absl::Status CheckNoLogTwice() const;
   void FindMissing();
   // Moves a directory into one of the folders above, under `name` or a similar free name. Returns
   // the new path.

@@ -22,8 +22,7 @@ log::PartitionIdentity Identity(int32_t partition = 0, TopicId topic = kTopic) {
 }
 PartitionId Id(int32_t partition = 0) { return {kTopic, PartitionIndex(partition)}; }
 
-absl::StatusOr<std::string> Create(DataDirectory& directory,
-                                   const log::PartitionIdentity& identity) {
+absl::StatusOr<std::string> Create(DataDirectory& directory, log::PartitionIdentity identity) {
   const auto made = directory.Create({&identity, 1});
   if (!made.ok()) return made.status();
   return made->front();
@@ -127,7 +126,7 @@ TEST_F(DataDirectoryTest, ACrashLeavesAWholePartitionOrNone) {
 }
 
 TEST_F(DataDirectoryTest, ACrashWhileCreatingSeveralLeavesWholePartitionsOnly) {
-  const std::vector<log::PartitionIdentity> identities = {Identity(0), Identity(1), Identity(2)};
+  std::vector<log::PartitionIdentity> identities = {Identity(0), Identity(1), Identity(2)};
   for (uint64_t step = 0;; ++step) {
     SCOPED_TRACE(step);
     SimFileSystem fs;
@@ -191,7 +190,7 @@ TEST_F(DataDirectoryTest, ACrashWhileCreatingManyLeavesWholePartitionsOnly) {
 
 // After an error such as a full disk, no directory may block another topic with the same name.
 TEST_F(DataDirectoryTest, AFailedCreateLeavesNoDirectory) {
-  const std::vector<log::PartitionIdentity> identities = {Identity(0), Identity(1), Identity(2)};
+  std::vector<log::PartitionIdentity> identities = {Identity(0), Identity(1), Identity(2)};
   const auto directory = Open();
   ASSERT_TRUE(fs_.CreateDirectory("data/t-2").ok());
   EXPECT_EQ(ErrorCodeOf(directory->Create(identities).status()), v1::STORAGE_ERROR);
@@ -212,7 +211,7 @@ TEST_F(DataDirectoryTest, AFailedCreateLeavesNoDirectory) {
 TEST_F(DataDirectoryTest, AcceptsAPartitionThatExistsAlready) {
   const auto directory = Open();
   ASSERT_TRUE(Create(*directory, Identity(1)).ok());
-  const std::vector<log::PartitionIdentity> identities = {Identity(0), Identity(1)};
+  std::vector<log::PartitionIdentity> identities = {Identity(0), Identity(1)};
   const auto made = directory->Create(identities);
   ASSERT_TRUE(made.ok()) << made.status();
   EXPECT_EQ(*made, (std::vector<std::string>{"data/t-0", "data/t-1"}));

@@ -63,10 +63,20 @@ PartitionList::Topic& PartitionList::TopicOf(const log::PartitionIdentity& parti
   return topic;
 }
 
-absl::Status PartitionList::AddTopics(std::span<const log::PartitionIdentity> partitions) {
+absl::Status PartitionList::AddTopics(std::span<log::PartitionIdentity> partitions,
+                                      const LogNaming& naming) {
   const MutexLock lock(mutex_);
   Topics topics = topics_;
-  for (const log::PartitionIdentity& partition : partitions) TopicOf(partition, topics);
+  std::erase_if(topics, [&](const auto& topic) { return naming.is_gone(topic.second.id); });
+  std::map<TopicId, std::string> names;
+  for (const auto& [name, topic] : topics) names[topic.id] = name;
+  for (log::PartitionIdentity& partition : partitions) {
+    const auto [known, is_new] = names.try_emplace(partition.topic_id, partition.topic);
+    if (is_new && naming.keeps_deleted_topics && topics.contains(partition.topic))
+      known->second = log::UniqueTopicName(partition.topic, partition.topic_id);
+    partition.topic = known->second;
+    TopicOf(partition, topics);
+  }
   return Store(std::move(topics));
 }
 
@@ -86,12 +96,6 @@ absl::Status PartitionList::Keep(std::span<const log::PartitionIdentity> partiti
     TopicOf(partition, topics).partitions.insert(partition.partition);
   }
   return Store(std::move(topics));
-}
-
-void PartitionList::ForgetTopic(const std::string& name, TopicId id) {
-  const MutexLock lock(mutex_);
-  const auto found = topics_.find(name);
-  if (found != topics_.end() && found->second.id == id) topics_.erase(found);
 }
 
 absl::Status PartitionList::Store(Topics topics) {

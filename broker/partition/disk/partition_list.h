@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_BROKER_PARTITION_DISK_PARTITION_LIST_H_
 #define CONCLAVE_BROKER_PARTITION_DISK_PARTITION_LIST_H_
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -17,6 +18,14 @@
 
 namespace conclave::broker {
 
+// Tells PartitionList which names of topics are free for new logs.
+struct LogNaming {
+  // If this is false, the logs of all earlier topics with the same names must have been moved away.
+  bool keeps_deleted_topics = false;
+  // Returns true if the topic has been purged, and all its logs have been moved away.
+  std::function<bool(TopicId)> is_gone = [](TopicId) { return false; };
+};
+
 // The file `partitions` of a data directory lists all partitions whose logs were created there. If
 // the directory of one of them is missing, the broker knows that it has lost records, and does not
 // begin with an empty log. The file also has the ids of the topics, from which the broker restores
@@ -32,17 +41,18 @@ class PartitionList {
 
   // Each of these changes is durable when the function returns.
   //
-  // Adds the topics of new partitions. Call this before their directories get their final names,
-  // and after the directories of earlier topics with the same names were moved away.
-  absl::Status AddTopics(std::span<const log::PartitionIdentity> partitions);
+  // Adds the topics of new partitions, and forgets the topics that are gone. Call this before the
+  // directories are created.
+  //
+  // Replaces each `topic` by the name under which this directory stores the topic. A topic keeps
+  // that name when it is deleted or renamed. A later topic with the same name is therefore stored
+  // under log::UniqueTopicName().
+  absl::Status AddTopics(std::span<log::PartitionIdentity> partitions,
+                         const LogNaming& naming = {});
   // Adds partitions whose logs have been created.
   absl::Status Add(std::span<const log::PartitionIdentity> partitions);
   // Forgets all other partitions.
   absl::Status Keep(std::span<const log::PartitionIdentity> partitions);
-
-  // Forgets a topic that has been deleted. The file keeps it until the next change. This function
-  // may wait for the disk, too.
-  void ForgetTopic(const std::string& name, TopicId id);
 
  private:
   struct Topic {

@@ -40,7 +40,8 @@ TEST_F(PartitionListTest, ANewProcessFindsTheListAfterAPowerLoss) {
 }
 
 TEST_F(PartitionListTest, ATopicIsKnownBeforeItsPartitionsExist) {
-  ASSERT_TRUE(PartitionList(fs_, "data").AddTopics(kBoth).ok());
+  Partitions both = kBoth;
+  ASSERT_TRUE(PartitionList(fs_, "data").AddTopics(both).ok());
   PartitionList list(fs_, "data");
   EXPECT_EQ(list.FindTopic("a"), kFirstTopic);
   EXPECT_EQ(list.partitions(), Partitions());
@@ -69,12 +70,32 @@ TEST_F(PartitionListTest, ADamagedFileContainsNothing) {
   EXPECT_EQ(PartitionList(fs_, "data").FindTopic("a"), std::nullopt);
 }
 
-TEST_F(PartitionListTest, ForgetsADeletedTopicButNotItsSuccessor) {
+TEST_F(PartitionListTest, ForgetsTheTopicsThatAreGoneAndGivesTheirNamesAway) {
   PartitionList list(fs_, "data");
   ASSERT_TRUE(list.Add(kBoth).ok());
-  list.ForgetTopic("a", kFirstTopic);
-  list.ForgetTopic("b", kFirstTopic);
+  Partitions added{{"a", TopicId::FromRandom(8, 9), PartitionIndex(0)}};
+  ASSERT_TRUE(list.AddTopics(added, {true, [](TopicId id) { return id == kFirstTopic; }}).ok());
+  EXPECT_EQ(added[0].topic, "a");
   EXPECT_EQ(list.partitions(), Partitions{kBoth[1]});
+}
+
+TEST_F(PartitionListTest, ANewTopicDoesNotTakeTheNameOfATopicThatIsKept) {
+  ASSERT_TRUE(PartitionList(fs_, "data").Add(kBoth).ok());
+  const TopicId id = TopicId::FromRandom(8, 9);
+  Partitions added{{"a", id, PartitionIndex(0)}, {"a", id, PartitionIndex(1)}};
+  ASSERT_TRUE(PartitionList(fs_, "data").AddTopics(added, {.keeps_deleted_topics = true}).ok());
+  EXPECT_EQ(added[0].topic, "a~" + id.ToString());
+  EXPECT_EQ(added[1].topic, added[0].topic);
+  EXPECT_EQ(PartitionList(fs_, "data").partitions(), kBoth);
+  EXPECT_EQ(PartitionList(fs_, "data").FindTopic(added[0].topic), id);
+}
+
+TEST_F(PartitionListTest, ARenamedTopicKeepsItsStoredName) {
+  PartitionList list(fs_, "data");
+  ASSERT_TRUE(list.Add(kBoth).ok());
+  Partitions added{{"renamed", kFirstTopic, PartitionIndex(9)}};
+  ASSERT_TRUE(list.AddTopics(added, {.keeps_deleted_topics = true}).ok());
+  EXPECT_EQ(added[0].topic, "a");
 }
 
 }  // namespace

@@ -46,6 +46,8 @@ struct ReplicaReport {
   // elects the one with the greatest `last_epoch`, then the greatest `log_end`.
   std::map<PartitionId, End> ends;
   std::vector<SetAside> set_aside;
+  // True if the directory needs the disk space or the file descriptors that deleted topics use.
+  bool needs_room = false;
 
   friend bool operator==(const ReplicaReport&, const ReplicaReport&) = default;
 };

@@ -83,8 +83,7 @@ std::optional<FileWorkQueue::Job> DamageRepair::BeginOpening(const PartitionId& 
     opening_.erase(id);
     return std::nullopt;
   }
-  DamagedLog accepted = *damaged;
-  accepted.identity.topic = image_.FindTopic(id.topic)->name;
+  const DamagedLog accepted = *damaged;
   const auto opened = std::make_shared<ReplicaOpener::OpenedLog>();
   return FileWorkQueue::Job{
       [data = parts_.directory, fs = &parts_.fs, directory = accepted.directory, opened,

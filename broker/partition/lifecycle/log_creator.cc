@@ -23,14 +23,14 @@ absl::Status RemoveFromJournal(journal::Journal& journal,
 }
 
 OpenedLogs CreateLogs(DataDirectory& directory, FileSystem& fs,
-                      const std::vector<log::PartitionIdentity>& identities,
+                      std::vector<log::PartitionIdentity>& identities, const LogNaming& naming,
                       log::PartitionLog::OpenOptions open) {
   if (absl::Status removed = RemoveFromJournal(*directory.journal(), identities); !removed.ok()) {
     OpenedLogs failed;
     for (size_t i = 0; i < identities.size(); ++i) failed.emplace_back(removed);
     return failed;
   }
-  const auto together = directory.Create(identities);
+  const auto together = directory.Create(identities, naming);
   OpenedLogs logs;
   std::vector<log::PartitionIdentity> created;
   for (size_t i = 0; i < identities.size(); ++i) {
@@ -39,7 +39,7 @@ OpenedLogs CreateLogs(DataDirectory& directory, FileSystem& fs,
     // There may be enough space or file descriptors for some of the logs, so create each one alone.
     // After any other error, the state on disk is unknown, so do not try again.
     if (ErrorCodeOf(together.status()) == v1::OUT_OF_RESOURCES) {
-      auto alone = directory.Create({&identities[i], 1});
+      auto alone = directory.Create({&identities[i], 1}, naming);
       path = alone.ok() ? absl::StatusOr<std::string>(alone->front()) : alone.status();
     }
     open.id = {identities[i].topic_id, identities[i].partition};
@@ -112,8 +112,8 @@ void LogCreator::CreateNextGroup() {
   std::vector<log::PartitionIdentity> identities = TakeNextGroup();
   if (identities.empty()) return;
   workers_.RunTask([this, directory = directory_, fs = &fs_, executor = &executor_, open = open_,
-                    identities = std::move(identities)]() mutable {
-    OpenedLogs logs = CreateLogs(*directory, *fs, identities, open);
+                    naming = events_.naming(), identities = std::move(identities)]() mutable {
+    OpenedLogs logs = CreateLogs(*directory, *fs, identities, naming, open);
     executor->Post([this, identities = std::move(identities), logs = std::move(logs)]() mutable {
       for (size_t i = 0; i < identities.size(); ++i) {
         creating_.erase({identities[i].topic_id, identities[i].partition});

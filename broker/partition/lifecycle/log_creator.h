@@ -24,7 +24,7 @@ namespace conclave::broker {
 
 // Creates the logs of new partitions. Thousands may be needed at once, and each one waits for the
 // disk. Therefore a worker creates many logs together, so that they share syncs, while the other
-// partitions stay in use. Only one worker creates logs at a time. So if a topic is deleted and
+// partitions stay in use. Only one worker creates logs at a time. So if a topic is purged and
 // created again, its old log is moved away before the new one is created.
 //
 // Not thread-safe; use it on `executor`. All references must outlive this object. Destroy it after
@@ -37,6 +37,8 @@ class LogCreator {
     std::function<std::optional<log::PartitionIdentity>(const PartitionId&)> identity_of;
     // Returns true if the partition must wait until Resume() is called.
     std::function<bool(const PartitionId&)> must_wait;
+    // Is called for each group of logs, when none of them must wait.
+    std::function<LogNaming()> naming = [] { return LogNaming(); };
     // Receives each new log, or the error. OUT_OF_RESOURCES is temporary.
     std::function<void(const log::PartitionIdentity&, OpenedLog)> on_created;
     // Called once after on_created() has received all logs that were created together.

@@ -104,11 +104,6 @@ void LogRemover::DeleteUnfinishedLog(const PartitionId& id) {
   DeleteAfter(Duration(), Folder::kNotCreated, ToString(id));
 }
 
-void LogRemover::ForgetTopic(const std::string& name, TopicId id) {
-  executor_.CheckCurrent();
-  background_.Post([directory = directory_, name, id] { directory->ForgetTopic(name, id); });
-}
-
 void LogRemover::AddDeleted(const PartitionId& id, const std::string& name) {
   deleted_[name] = {id, executor_.clock().Now()};
   executor_.PostAfter(deletion_delay_, [this, name] { Review(name); });

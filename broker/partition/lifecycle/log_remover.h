@@ -27,7 +27,7 @@ namespace conclave::broker {
 // the executors have stopped.
 class LogRemover {
  public:
-  // Logs of deleted topics and moved partitions stay on disk for `deletion_delay`, so that an
+  // Logs of purged topics and moved partitions stay on disk for `deletion_delay`, so that an
   // operator can save them. `background` runs tasks that block on disk I/O for a long time.
   LogRemover(std::shared_ptr<DataDirectory> directory, Duration deletion_delay, RunState& run_state,
              FileWorkQueue& queue, Executor& executor, Executor& background)
@@ -71,8 +71,6 @@ class LogRemover {
   void DeleteReplacedLogs(const std::function<bool(const PartitionId&)>& is_replaced);
   // Deletes what a failed creation of a log may have left.
   void DeleteUnfinishedLog(const PartitionId& id);
-  // Takes a deleted topic out of the directory's list of partitions.
-  void ForgetTopic(const std::string& name, TopicId id);
 
  private:
   using Folder = DataDirectory::Quarantine;

@@ -45,7 +45,7 @@ void PartitionRemover::RemoveAllUnassigned() {
 // know the topic, or is older than the log, an operator may have made a mistake with the
 // controllers. The log may then be the last copy of the records, so it must not be deleted.
 Folder PartitionRemover::FolderForUnassigned(const PartitionId& id) const {
-  if (image_.deleted_topics().Contains(id.topic)) return Folder::kDeleted;
+  if (image_.purged_topics().Contains(id.topic)) return Folder::kDeleted;
   const Partition* partition = image_.FindPartition(id);
   if (partition == nullptr) return Folder::kStray;
   // If the replica is in another directory of this broker, it has moved there. But if the broker is
@@ -80,6 +80,7 @@ Folder PartitionRemover::FolderAtStart(const PartitionId& id) const {
 LogRemover::Fate PartitionRemover::FateOfDeleted(const PartitionId& id, bool is_due) const {
   using Fate = LogRemover::Fate;
   if (image_.position().index == LogIndex()) return Fate::kWait;
+  if (needs_room_ && image_.purged_topics().Contains(id.topic)) return Fate::kDelete;
   const Partition* partition = image_.FindPartition(id);
   if (partition == nullptr || partition->leader != kNoBroker)
     return is_due ? Fate::kDelete : Fate::kWait;

@@ -33,6 +33,8 @@ class PartitionRemover {
   // Records that the directory may have been offline or lost. An operator may have given up its
   // records in that time, so the remover keeps the unassigned logs that it finds at the start.
   void SetWasAway() { was_away_ = true; }
+  // While the disk needs room, the logs of purged topics are deleted without a delay.
+  void SetNeedsRoom(bool needs_room) { needs_room_ = needs_room; }
   // See SharedDirectory::second_logs.
   void SetSecondLogs(std::set<std::pair<PartitionId, DirectoryId>> logs) {
     second_logs_ = std::move(logs);
@@ -65,6 +67,7 @@ class PartitionRemover {
   LogRemover& logs_;
   const std::function<void(const PartitionId&)> stop_following_;
   bool was_away_ = false;
+  bool needs_room_ = false;
   std::set<std::pair<PartitionId, DirectoryId>> second_logs_;
 };
 

@@ -18,7 +18,7 @@ namespace {
 // Coordinators may use a full disk's reserve like compaction. They must be able to end a
 // transaction, because its records can be deleted only after that.
 bool MayUseReserve(const Replica& replica, const FreeSpace& space) {
-  return IsInternalTopicName(replica.identity().topic) && space.HasRoomForCompaction();
+  return IsInternalTopicName(replica.topic()) && space.HasRoomForCompaction();
 }
 
 }  // namespace
@@ -29,6 +29,7 @@ using replication::LeaderReplica;
 Replica::Replica(log::PartitionIdentity identity, std::unique_ptr<log::PartitionLog> log,
                  Offset high_watermark, Options options, const Clock& clock)
     : identity_(std::move(identity)),
+      topic_(identity_.topic),
       name_(log::PartitionDirectoryName(identity_.topic, identity_.partition)),
       log_(std::move(log)),
       options_(std::move(options)),
@@ -46,6 +47,13 @@ Replica::Replica(log::PartitionIdentity identity, std::unique_ptr<log::Partition
       notified_high_watermark_(high_watermark_) {}
 
 Replica::~Replica() = default;
+
+void Replica::Rename(std::string topic, std::shared_ptr<TopicTraffic> traffic) {
+  topic_ = std::move(topic);
+  name_ = log::PartitionDirectoryName(topic_, identity_.partition);
+  options_.traffic = std::move(traffic);
+  NotifyReaders();
+}
 
 Offset Replica::high_watermark() const {
   if (leader_ != nullptr) return leader_->high_watermark();

@@ -73,6 +73,11 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   PartitionId id() const { return {identity_.topic_id, identity_.partition}; }
   const log::PartitionIdentity& identity() const { return identity_; }
   uint64_t incarnation() const { return options_.incarnation; }
+  // The current name of the topic, which may differ from the one in identity().
+  const std::string& topic() const { return topic_; }
+  // Gives the replica the new name of a topic that was deleted or undeleted, and the counters for
+  // that name. Wakes the waiting readers, because they may have to fail now.
+  void Rename(std::string topic, std::shared_ptr<TopicTraffic> traffic);
   // The name for log lines and messages, for example "topic-0".
   const std::string& name() const { return name_; }
   // Readers use reader() instead.
@@ -312,7 +317,8 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   void MoveLogStart();
 
   const log::PartitionIdentity identity_;
-  const std::string name_;
+  std::string topic_;
+  std::string name_;
   const std::unique_ptr<log::PartitionLog> log_;
   Options options_;
   const Clock& clock_;

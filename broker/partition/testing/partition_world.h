@@ -62,7 +62,7 @@ class PartitionWorld {
 
   // Creates the log of a partition and opens it.
   Replica& Create(int32_t partition) {
-    const log::PartitionIdentity identity = Identity(partition);
+    log::PartitionIdentity identity = Identity(partition);
     const auto created = directory->Create({&identity, 1});
     EXPECT_TRUE(created.ok()) << created.status();
     Open(partition, ReplicaOpener::Origin::kCreated);

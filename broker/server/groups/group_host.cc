@@ -15,13 +15,18 @@ GroupHost::GroupHost(PartitionId id, group::CoordinatorConfig config, const Rand
       peers_(peers),
       coordinator_(config, random) {
   coordinator_.SetClassicMembership(classic_);
+  coordinator_.SetIsTopicDeleted([&replicas](TopicId topic_id) {
+    const Topic* topic = replicas.image().FindTopic(topic_id);
+    return topic != nullptr && topic->deletion.has_value();
+  });
   std::vector<group::GroupCoordinator::TopicChange> topics;
   for (const auto& [topic_id, topic] : replicas.image().topics()) {
+    if (topic->deletion) continue;
     topics.push_back(
         {topic->name, group::TopicInfo{topic_id, static_cast<int32_t>(topic->partitions.size())}});
   }
-  const auto& deleted = replicas.image().deleted_topics().in_order();
-  coordinator_.TopicsChanged(topics, {deleted.begin(), deleted.end()}, Now());
+  const auto& purged = replicas.image().purged_topics().in_order();
+  coordinator_.TopicsChanged(topics, {purged.begin(), purged.end()}, Now());
 }
 
 void GroupHost::Measure(MemberMemory::Usage& usage) const {

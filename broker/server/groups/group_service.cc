@@ -48,7 +48,7 @@ absl::Status CheckRequest(const MetadataImage& image, const v1::CommitOffsetsReq
                        "must be between 0 and 2^62, and a leader epoch at least -1 (unknown)"));
     }
     const auto id = TopicId::FromBytes(commit.topic_id());
-    const Topic* topic = id && !commit.topic().empty() ? image.FindTopic(*id) : nullptr;
+    const Topic* topic = id && !commit.topic().empty() ? image.FindVisibleTopic(*id) : nullptr;
     if (topic == nullptr || topic->name == commit.topic()) continue;
     return ResolvePartition(image, {commit.topic(), commit.topic_id(), commit.partition()})
         .status();
@@ -192,26 +192,34 @@ std::vector<const group::GroupImage*> GroupService::Images() const {
 }
 
 void GroupService::NotifyTopicsChanged(const MetadataDelta& delta) {
-  std::vector<group::GroupCoordinator::TopicChange> changes;
-  std::vector<TopicId> deleted;
-  for (const auto& [id, name] : delta.deleted_topics) {
-    deleted.push_back(id);
-    changes.push_back({name, std::nullopt});
+  const MetadataImage& image = replicas_.image();
+  std::set<std::string> names;
+  const auto add_current_name = [&](TopicId id) {
+    if (const Topic* topic = image.FindVisibleTopic(id)) names.insert(topic->name);
+  };
+  std::vector<TopicId> purged;
+  for (const auto& [id, old_name] : delta.purged_topics) {
+    purged.push_back(id);
+    names.insert(old_name);
   }
+  for (const auto& [id, old_name] : delta.renamed_topics) {
+    names.insert(old_name);
+    add_current_name(id);
+  }
+  for (const auto& [id, name] : delta.created_topics) add_current_name(id);
   // A partition in the delta may be a new one, so pass on its topic. The coordinators compare the
   // number of partitions.
-  std::set<TopicId> changed;
-  for (const auto& [id, name] : delta.created_topics) changed.insert(id);
-  for (const PartitionId& partition : delta.partitions) changed.insert(partition.topic);
-  for (const TopicId id : changed) {
-    const Topic* topic = replicas_.image().FindTopic(id);
-    if (topic == nullptr) continue;
-    changes.push_back(
-        {topic->name, group::TopicInfo{id, static_cast<int32_t>(topic->partitions.size())}});
+  for (const PartitionId& partition : delta.partitions) add_current_name(partition.topic);
+  std::vector<group::GroupCoordinator::TopicChange> changes;
+  for (const std::string& name : names) {
+    changes.push_back({name, std::nullopt});
+    if (const Topic* topic = image.FindTopic(std::string_view(name)))
+      changes.back().topic =
+          group::TopicInfo{topic->id, static_cast<int32_t>(topic->partitions.size())};
   }
   if (changes.empty()) return;
   for (const auto& [partition, host] : std::map(coordinators_.hosts())) {
-    host->Coordinator()->TopicsChanged(changes, deleted, host->Now());
+    host->Coordinator()->TopicsChanged(changes, purged, host->Now());
   }
 }
 

@@ -91,6 +91,9 @@ constexpr Metric kProducerEntries{
 constexpr Metric kForgottenProducers{
     "conclave_producer_entries_removed_total", MetricType::kCounter,
     "The number of these entries that the broker has removed, by reason: expired, or limit."};
+constexpr Metric kDeletedBytes{
+    "conclave_deleted_topics_bytes", MetricType::kGauge,
+    "The size of the broker's replicas of deleted topics that can still be undeleted."};
 constexpr Metric kAbortedEntries{
     "conclave_aborted_transaction_entries", MetricType::kGauge,
     "The number of aborted transactions in the broker's replicas. Each takes 32 bytes of memory "
@@ -108,6 +111,7 @@ constexpr const Metric* kBrokerMetrics[] = {&kActive,
                                             &kRepairs,
                                             &kProducerEntries,
                                             &kForgottenProducers,
+                                            &kDeletedBytes,
                                             &kAbortedEntries,
                                             &kUnreachable,
                                             &kLogBytes,
@@ -156,7 +160,7 @@ void AddCompaction(const ReplicaSet& replicas, MonotonicTime now, MetricSamples&
     const Replica* replica = replicas.Find(id);
     if (replica == nullptr || ++count > kMaxFailureSeries) continue;
     samples.Add(kCompactionFailsFor, (now - failure.since).seconds(),
-                {{"topic", replica->identity().topic},
+                {{"topic", replica->topic()},
                  {"partition", ToString(id.index)},
                  {"code", v1::ErrorCode_Name(ErrorCodeOf(failure.error))}});
   }
@@ -170,12 +174,14 @@ struct PartitionSums {
   double uncommitted = 0;
   double replication_lag = 0;
   double aborted = 0;
+  double deleted_bytes = 0;
 };
 
 void AddToSums(const Replica& replica, const MetadataImage& image, PartitionSums& sums) {
   ++sums.replicas;
   sums.aborted += static_cast<double>(replica.log().transactions().contents().aborted.size());
-  sums.topics[replica.identity().topic].log_bytes +=
+  const bool is_deleted = image.FindVisibleTopic(replica.id().topic) == nullptr;
+  (is_deleted ? sums.deleted_bytes : sums.topics[replica.topic()].log_bytes) +=
       static_cast<double>(replica.log().size_bytes());
   if (replica.leader() == nullptr) return;
   ++sums.led;
@@ -230,6 +236,7 @@ void AddShardMetrics(ReplicaSet& replicas, Executor& executor, ShardSamples& res
                 [&replicas, &result, &samples, sums, done = std::move(done)] {
                   samples.Add(kReplicas, sums->replicas);
                   samples.Add(kLed, sums->led);
+                  samples.Add(kDeletedBytes, sums->deleted_bytes);
                   samples.Add(kAbortedEntries, sums->aborted);
                   samples.Add(kUncommitted, sums->uncommitted);
                   samples.Add(kReplicationLag, sums->replication_lag);

@@ -216,7 +216,7 @@ class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
   }
 
   void AddToLag(const Commit& commit) {
-    const Topic* topic = replicas_.image().FindTopic(commit.id.topic);
+    const Topic* topic = replicas_.image().FindVisibleTopic(commit.id.topic);
     if (topic == nullptr || unknown_.contains({commit.group, commit.id.topic})) return;
     TopicLag& lag = commit.group < max_series_ ? lags_[{groups_[commit.group], topic->name}]
                                                : lags_[{kOther, kOther}];

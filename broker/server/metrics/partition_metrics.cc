@@ -31,7 +31,7 @@ constexpr const Metric* kPartitionMetrics[] = {&kLeader,        &kInSync, &kStar
 constexpr int32_t kPartitionsPerTask = 100;
 
 void AddReplica(const Replica& replica, bool is_in_sync, MetricSamples& samples) {
-  const MetricSamples::Labels labels{{"topic", replica.identity().topic},
+  const MetricSamples::Labels labels{{"topic", replica.topic()},
                                      {"partition", ToString(replica.id().index)}};
   samples.Add(kLeader, replica.leader() != nullptr ? 1 : 0, labels);
   samples.Add(kInSync, is_in_sync ? 1 : 0, labels);

@@ -22,7 +22,8 @@ class ShardFinder {
   // `item` is a part of a request, such as a v1::FetchPartition.
   template <class Item>
   int ShardOf(const Item& item) const {
-    const auto id = ResolvePartition(image_, {item.topic(), item.topic_id(), item.partition()});
+    const auto id = ResolvePartition(
+        image_, {item.topic(), item.topic_id(), item.partition(), /*may_be_deleted=*/true});
     return id.ok() ? ShardOf(*id) : AnyShard();
   }
   int ShardOf(const std::string& group) const;

@@ -104,14 +104,16 @@ v1::GetMetadataResponse ClusterMetadata(const MetadataImage& image,
         ErrorFromStatus(is_cut_off ? MayBeOutdated(contact.self, name) : TopicNotInMetadata(name));
   };
   if (request.all_topics()) {
-    for (const auto& [id, topic] : image.topics()) add(topic->name, &*topic);
+    for (const auto& [id, topic] : image.topics()) {
+      if (!topic->deletion) add(topic->name, &*topic);
+    }
   } else {
     for (const std::string& name : request.topics())
       add(name, image.FindTopic(std::string_view(name)));
   }
   for (const std::string& bytes : request.topic_ids()) {
     const TopicId id = TopicId::FromBytes(bytes).value_or(TopicId());
-    const Topic* topic = image.FindTopic(id);
+    const Topic* topic = image.FindVisibleTopic(id);
     add(topic == nullptr ? "" : topic->name, topic);
     v1::TopicMetadata& added = *response.mutable_topics()->rbegin();
     added.set_topic_id(bytes);

@@ -26,7 +26,7 @@ constexpr Duration kFirstMarkerPause = Duration::Milliseconds(5);
 constexpr Duration kLastMarkerPause = Duration::Milliseconds(640);
 
 absl::Status CheckTopic(const MetadataImage& image, const Replica& replica) {
-  const std::string& name = replica.identity().topic;
+  const std::string& name = replica.topic();
   if (IsInternalTopicName(name)) {
     return MakeError(v1::INVALID_TOPIC,
                      absl::StrCat("topic \"", name,

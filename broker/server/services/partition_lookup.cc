@@ -29,7 +29,7 @@ absl::StatusOr<const Topic*> ResolveTopic(const MetadataImage& image, const Part
   }
   const auto id = TopicId::FromBytes(name.topic_id);
   if (!id) return MakeError(v1::INVALID_REQUEST, "a topic id must have 16 bytes");
-  const Topic* topic = image.FindTopic(*id);
+  const Topic* topic = name.may_be_deleted ? image.FindTopic(*id) : image.FindVisibleTopic(*id);
   if (topic == nullptr) {
     return MakeError(
         v1::UNKNOWN_TOPIC_ID,

@@ -20,6 +20,8 @@ struct PartitionName {
   const std::string& topic;
   const std::string& topic_id;
   int32_t partition;
+  // True if the id may belong to a deleted topic. Never set it to serve the request of a client.
+  bool may_be_deleted = false;
 };
 
 // Returns the id of a partition. Errors: UNKNOWN_TOPIC_OR_PARTITION, INVALID_REQUEST, and

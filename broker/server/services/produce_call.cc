@@ -56,7 +56,7 @@ ProduceLimits LimitsOf(const Replica& replica, WallTime now) {
           .timestamp_before_max = config.timestamp_before_max,
           .log_append_time = config.log_append_time,
           .requires_keys = config.compaction.has_value(),
-          .topic = replica.identity().topic};
+          .topic = replica.topic()};
 }
 
 absl::StatusOr<Buffer> BatchOf(const v1::ProducePartition& partition, Buffer batch, WallTime now) {
@@ -318,7 +318,7 @@ absl::StatusOr<PreparedAppend> ProduceCall::Prepare(int index, const Replica& re
 }
 
 absl::Status ProduceCall::CheckTopicAndAcks(const Replica& replica) const {
-  const std::string& topic = replica.identity().topic;
+  const std::string& topic = replica.topic();
   if (IsInternalTopicName(topic)) {
     return MakeError(v1::INVALID_TOPIC, absl::StrCat("only the brokers write to topic \"", topic,
                                                      "\". Use another topic"));

@@ -5,6 +5,7 @@
 namespace conclave::broker {
 
 void AddToHeartbeat(const ReplicaReport& report, v1::BrokerHeartbeat& heartbeat) {
+  if (report.needs_room) heartbeat.add_directories_needing_room(report.directory.ToBytes());
   for (const auto& [id, damage] : report.damaged) {
     v1::DamagedReplica* damaged = heartbeat.add_damaged();
     damaged->set_topic_id(id.topic.ToBytes());

@@ -84,14 +84,16 @@ void MarkerService::WriteMarkers(const v1::WriteMarkersRequest& request,
   AllowAllGuard of_broker;
   for (const v1::TransactionPartition& asked : request.partitions()) {
     auto done = written.Add();
+    // A deleted topic needs the marker, too, because it may be undeleted.
     const auto leader = FindLeaderForUpdate(
-        replicas_, {asked.topic(), asked.topic_id(), asked.partition()}, of_broker);
+        replicas_, {asked.topic(), asked.topic_id(), asked.partition(), /*may_be_deleted=*/true},
+        of_broker);
     if (!leader.ok()) {
       done(leader.status());
       continue;
     }
     // No transaction has records there, so there is nothing to end.
-    if (IsInternalTopicName((*leader)->identity().topic)) {
+    if (IsInternalTopicName((*leader)->topic())) {
       done(absl::OkStatus());
       continue;
     }

@@ -67,7 +67,7 @@ void NameAndHide(v1::TransactionDescription& description, const MetadataImage& i
     return is_hidden;
   };
   security::EraseIf(*description.mutable_partitions(), [&](v1::TransactionPartition& partition) {
-    const Topic* topic = image.FindTopic(*TopicId::FromBytes(partition.topic_id()));
+    const Topic* topic = image.FindVisibleTopic(*TopicId::FromBytes(partition.topic_id()));
     if (topic != nullptr) partition.set_topic(topic->name);
     return topic == nullptr || hides(v1::RESOURCE_TYPE_TOPIC, topic->name);
   });

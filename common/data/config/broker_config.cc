@@ -191,8 +191,8 @@ const SettingsSchema& BrokerSettings() {
                                "from the in-sync replicas.")),
             Live(kBrokers, MillisecondsSetting(
                                "file.delete.delay.ms", 60000, 0, 7LL * 24 * 3600 * 1000,
-                               "How long the broker keeps the logs of a deleted topic before it "
-                               "deletes the files.")),
+                               "How long the broker keeps the logs of a purged topic before it "
+                               "deletes the files. A disk that needs the room ends the wait.")),
             Live(kBrokers, MillisecondsSetting(
                                "log.retention.check.interval.ms", 60000, 100, 24LL * 3600 * 1000,
                                "How often the broker checks for segments to delete according to "

@@ -8,6 +8,7 @@
 #include "common/data/config/broker_config.h"
 #include "common/data/config/controller_config.h"
 #include "common/data/config/definitions.h"
+#include "common/data/config/deleted_topic_policy.h"
 #include "common/data/config/kafka_only_settings.h"
 #include "common/data/config/topic_config.h"
 #include "common/data/config/topic_defaults.h"
@@ -20,6 +21,8 @@ constexpr int64_t kLeastSessionTimeoutMs = 2000;
 
 std::vector<SettingDefinition> ClusterDefinitions() {
   std::vector<SettingDefinition> definitions = TopicDefaultSettings();
+  for (SettingDefinition& definition : DeletedTopicPolicy::Definitions())
+    definitions.push_back(std::move(definition));
   for (const SettingDefinition& definition : BrokerSettings().definitions()) {
     if (definition.scope != SettingScope::kFile) definitions.push_back(definition);
   }

@@ -40,7 +40,7 @@ enum class SettingScope {
   kFile,
   kTopic,
   kGroup,
-  // A default for topics. It can be set only for the cluster.
+  // A default or a rule for all topics. It can be set only for the cluster.
   kTopicDefault,
   // It can be set in the file of a broker, for the cluster, or for one broker.
   kBrokers,

@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/config/kafka_only_settings.h"
+#include "common/data/feature/release.h"
 
 namespace conclave {
 namespace {
@@ -64,6 +65,18 @@ SettingDefinition UncleanLeaderElection() {
   definition.documentation =
       "Whether a replica that is not in sync may become the leader if no other replica can. "
       "Acknowledged records may be lost. Each such election is recorded in the partition's note.";
+  return definition;
+}
+
+SettingDefinition DeletionProtection() {
+  SettingDefinition definition;
+  definition.key = kDeletionProtection;
+  definition.type = SettingType::kBoolean;
+  definition.default_value = "false";
+  definition.level = kUndeleteLevel;
+  definition.documentation =
+      "Whether the cluster refuses to delete the topic. Retention, compaction and the deletion of "
+      "old records by offset still work.";
   return definition;
 }
 
@@ -157,6 +170,7 @@ std::vector<SettingDefinition> Definitions() {
               "How long a tombstone stays after compaction has removed the older records of its "
               "key. A consumer that is further behind may miss the deletion."),
       UncleanLeaderElection(),
+      DeletionProtection(),
       CompressionType(),
       Integer("compression.gzip.level", "", -1, -1, 9,
               "The level for compression.type=gzip. -1: the default of zlib."),
@@ -246,6 +260,10 @@ size_t EffectiveMinInsyncReplicas(const std::map<std::string, std::string>& give
 
 bool IsUncleanElectionEnabled(const std::map<std::string, std::string>& given) {
   return EffectiveValue(*TopicSettings().Find(kUncleanLeaderElectionEnable), given) == "true";
+}
+
+bool IsProtectedFromDeletion(const std::map<std::string, std::string>& given) {
+  return EffectiveValue(*TopicSettings().Find(kDeletionProtection), given) == "true";
 }
 
 bool IsUnsyncedAcknowledged(const std::map<std::string, std::string>& given) {

@@ -17,6 +17,7 @@ namespace conclave {
 
 inline constexpr char kMinInsyncReplicas[] = "min.insync.replicas";
 inline constexpr char kUncleanLeaderElectionEnable[] = "unclean.leader.election.enable";
+inline constexpr char kDeletionProtection[] = "deletion.protection";
 
 inline constexpr char kFlushPolicy[] = "flush.policy";
 
@@ -89,6 +90,7 @@ TopicConfig ResolveTopicConfig(const std::map<std::string, std::string>& given, 
 // that checks many topics.
 size_t EffectiveMinInsyncReplicas(const std::map<std::string, std::string>& given, size_t replicas);
 bool IsUncleanElectionEnabled(const std::map<std::string, std::string>& given);
+bool IsProtectedFromDeletion(const std::map<std::string, std::string>& given);
 // Returns true with `flush.policy=replicated`.
 bool IsUnsyncedAcknowledged(const std::map<std::string, std::string>& given);
 

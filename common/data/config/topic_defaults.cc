@@ -38,6 +38,7 @@ constexpr struct {
     {"log.cleaner.max.compaction.lag.ms", "max.compaction.lag.ms"},
     {"log.cleaner.delete.retention.ms", "delete.retention.ms"},
     {"unclean.leader.election.enable", "unclean.leader.election.enable"},
+    {"topic.deletion.protection", "deletion.protection"},
 };
 
 std::optional<int32_t> NumberOf(const SettingMap& settings, const char* key) {

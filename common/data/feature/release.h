@@ -20,6 +20,8 @@ inline constexpr FeatureLevel kTransactionLevel = 2;
 inline constexpr FeatureLevel kBalanceLevel = 3;
 // This level adds the settings of the cluster, of single brokers and of groups.
 inline constexpr FeatureLevel kSettingsLevel = 4;
+// From this level on, the cluster keeps a deleted topic for some time, so that it can be undeleted.
+inline constexpr FeatureLevel kUndeleteLevel = 4;
 // Only programs that are built for tests support this level. It includes all real ones.
 inline constexpr FeatureLevel kTestLevel = 1000;
 

@@ -56,7 +56,8 @@ v1::MetadataImageProto MetadataContents::ToProto() const {
   for (const auto& [id, broker] : brokers) *proto.add_brokers() = ToState(broker);
   for (const auto& [id, topic] : *topics) {
     v1::TopicRecord* record = proto.add_topics();
-    record->set_name(topic->name);
+    record->set_name(topic->deletion ? topic->deletion->name : topic->name);
+    if (topic->deletion) record->set_deleted_unix_ms(topic->deletion->unix_ms);
     record->set_topic_id(id.ToBytes());
     for (size_t i = 0; i < topic->partitions.size(); ++i) {
       *proto.add_partitions() =
@@ -83,7 +84,7 @@ v1::MetadataImageProto MetadataContents::ToProto() const {
   proto.mutable_feature_level()->set_feature_level(feature_level);
   proto.mutable_feature_level()->set_required_level(required_level);
   proto.set_next_producer_id(next_producer_id.value());
-  for (const TopicId& id : deleted_topics->in_order()) proto.add_deleted_topic_ids(id.ToBytes());
+  for (const TopicId& id : purged_topics->in_order()) proto.add_deleted_topic_ids(id.ToBytes());
   if (!history.quorum.IsNone()) proto.set_quorum_id(history.quorum.ToBytes());
   for (const HistoryMark& mark : recovered_from) *proto.add_recovered_from() = mark.ToProto();
   proto.set_changed_unix_ms(history.changed_unix_ms);

@@ -10,8 +10,8 @@
 #include "common/data/metadata/balance_state.h"
 #include "common/data/metadata/broker.h"
 #include "common/data/metadata/copy_on_write.h"
-#include "common/data/metadata/deleted_topics.h"
 #include "common/data/metadata/history_mark.h"
+#include "common/data/metadata/purged_topics.h"
 #include "common/data/metadata/security_metadata.h"
 #include "common/data/metadata/topic.h"
 #include "conclave/v1/metadata_records.pb.h"
@@ -38,7 +38,7 @@ struct MetadataContents {
   std::map<std::string, ConfigMap> broker_configs;
   CopyOnWrite<std::map<std::string, ConfigMap>> group_configs;
   CopyOnWrite<TopicMap> topics;
-  CopyOnWrite<DeletedTopics> deleted_topics;
+  CopyOnWrite<PurgedTopics> purged_topics;
   SecurityMetadata security;
   CopyOnWrite<BalanceState> balance;
   FeatureLevel feature_level = kFirstLevel;

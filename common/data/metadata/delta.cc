@@ -40,11 +40,17 @@ void MetadataDelta::TopicCreated(TopicId id, std::string name) {
   created_topics.emplace(id, std::move(name));
 }
 
-void MetadataDelta::TopicDeleted(TopicId id, std::string name) {
+void MetadataDelta::TopicRenamed(TopicId id, std::string old_name) {
+  renamed_topics.emplace(id, std::move(old_name));
+  topic_configs.insert(id);
+}
+
+void MetadataDelta::TopicPurged(TopicId id, std::string name) {
+  if (const auto renamed = renamed_topics.extract(id)) name = renamed.mapped();
   partitions.erase(partitions.lower_bound({id, PartitionIndex(0)}),
                    partitions.upper_bound({id, PartitionIndex(INT32_MAX)}));
   topic_configs.erase(id);
-  if (created_topics.erase(id) == 0) deleted_topics.emplace(id, std::move(name));
+  if (created_topics.erase(id) == 0) purged_topics.emplace(id, std::move(name));
 }
 
 void MetadataDelta::Merge(const MetadataDelta& later) {
@@ -52,8 +58,9 @@ void MetadataDelta::Merge(const MetadataDelta& later) {
   producer_ids_changed |= later.producer_ids_changed;
   brokers.insert(later.brokers.begin(), later.brokers.end());
   broker_configs.insert(later.broker_configs.begin(), later.broker_configs.end());
-  for (const auto& [id, name] : later.deleted_topics) TopicDeleted(id, name);
+  for (const auto& [id, name] : later.purged_topics) TopicPurged(id, name);
   for (const auto& [id, name] : later.created_topics) TopicCreated(id, name);
+  for (const auto& [id, name] : later.renamed_topics) TopicRenamed(id, name);
   partitions.insert(later.partitions.begin(), later.partitions.end());
   topic_configs.insert(later.topic_configs.begin(), later.topic_configs.end());
 }
@@ -67,11 +74,12 @@ MetadataDelta DeltaBetween(const MetadataImage& before, const MetadataImage& aft
   ForEachDifference(before.broker_configs(), after.broker_configs(),
                     [&](const std::string& name) { delta.broker_configs.insert(name); });
   for (const auto& [id, topic] : before.topics()) {
-    if (after.FindTopic(id) == nullptr) delta.TopicDeleted(id, topic->name);
+    if (after.FindTopic(id) == nullptr) delta.TopicPurged(id, topic->name);
   }
   for (const auto& [id, topic] : after.topics()) {
     const Topic* old = before.FindTopic(id);
     if (old == nullptr) delta.TopicCreated(id, topic->name);
+    if (old != nullptr && old->name != topic->name) delta.TopicRenamed(id, old->name);
     CompareTopics(old, *topic, delta);
   }
   return delta;

@@ -20,8 +20,12 @@ struct MetadataDelta {
   std::set<BrokerId> brokers;
   // New topics with their names.
   std::map<TopicId, std::string> created_topics;
-  // Deleted topics with their names. Their partitions and settings are not listed separately.
-  std::map<TopicId, std::string> deleted_topics;
+  // Topics that were deleted or undeleted, with the names that they had before. They are also in
+  // `topic_configs`.
+  std::map<TopicId, std::string> renamed_topics;
+  // Purged topics with the names that they had before. Their partitions and settings are not listed
+  // separately.
+  std::map<TopicId, std::string> purged_topics;
   // Partitions that were created or changed.
   std::set<PartitionId> partitions;
   // Topics whose settings in effect have changed, also through a default of the cluster.
@@ -33,9 +37,10 @@ struct MetadataDelta {
   bool empty() const;
 
   void TopicCreated(TopicId id, std::string name);
+  void TopicRenamed(TopicId id, std::string old_name);
   // Removes all other entries of the topic. If the topic was created in this delta, nothing of it
   // remains.
-  void TopicDeleted(TopicId id, std::string name);
+  void TopicPurged(TopicId id, std::string name);
   // Adds the changes of `later`, which must begin at the image at which this delta ends.
   void Merge(const MetadataDelta& later);
 

@@ -43,15 +43,24 @@ TEST_F(DeltaTest, ContainsTheChangesOfABatch) {
   EXPECT_EQ(delta.partitions, (std::set<PartitionId>{{u_, PartitionIndex(0)}}));
   EXPECT_EQ(delta.topic_configs, std::set<TopicId>{t_});
   EXPECT_EQ(delta.brokers, std::set<BrokerId>{BrokerId(3)});
-  EXPECT_TRUE(delta.deleted_topics.empty());
+  EXPECT_TRUE(delta.purged_topics.empty());
 }
 
 TEST_F(DeltaTest, R37ARecreatedTopicIsANewTopic) {
   const MetadataDelta delta =
       Apply(BatchOf().RemoveTopic(t_).Topic(u_, "t").Whole(u_, 0, PartitionOn({1})));
-  EXPECT_EQ(delta.deleted_topics, (std::map<TopicId, std::string>{{t_, "t"}}));
+  EXPECT_EQ(delta.purged_topics, (std::map<TopicId, std::string>{{t_, "t"}}));
   EXPECT_EQ(delta.created_topics, (std::map<TopicId, std::string>{{u_, "t"}}));
   EXPECT_EQ(delta.partitions, (std::set<PartitionId>{{u_, PartitionIndex(0)}}));
+}
+
+TEST_F(DeltaTest, MergedDeltasKeepTheNameThatADeletedTopicHadFirst) {
+  MetadataDelta merged = Apply(BatchOf().DeleteTopic(t_, "t"));
+  merged.Merge(Apply(BatchOf().UndeleteTopic(t_, "renamed")));
+  EXPECT_EQ(merged.renamed_topics, (std::map<TopicId, std::string>{{t_, "t"}}));
+  merged.Merge(Apply(BatchOf().RemoveTopic(t_)));
+  EXPECT_TRUE(merged.renamed_topics.empty());
+  EXPECT_EQ(merged.purged_topics, (std::map<TopicId, std::string>{{t_, "t"}}));
 }
 
 TEST_F(DeltaTest, MergedDeltasEqualTheDifferenceOfTheImages) {

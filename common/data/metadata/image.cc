@@ -57,6 +57,11 @@ const Topic* MetadataImage::FindTopic(TopicId id) const {
   return found == topics().end() ? nullptr : &*found->second;
 }
 
+const Topic* MetadataImage::FindVisibleTopic(TopicId id) const {
+  const Topic* topic = FindTopic(id);
+  return topic != nullptr && !topic->deletion ? topic : nullptr;
+}
+
 const Topic* MetadataImage::FindTopic(std::string_view name) const {
   const Topic* topic = FindColliding(name);
   return topic != nullptr && topic->name == name ? topic : nullptr;
@@ -109,7 +114,7 @@ void MetadataImage::PutTopic(Topic topic) {
     Index({topic.id, PartitionIndex(static_cast<int32_t>(i))}, topic.partitions[i]);
   }
   partition_count_ += topic.partitions.size();
-  topic_by_canonical_name_.Edit().emplace(CanonicalTopicName(topic.name), topic.id);
+  IndexName(topic);
   const TopicId id = topic.id;
   contents_.topics.Edit().emplace(id, std::move(topic));
 }
@@ -120,8 +125,35 @@ Topic MetadataImage::TakeTopic(TopicId id) {
     Unindex({id, PartitionIndex(static_cast<int32_t>(i))}, topic.partitions[i]);
   }
   partition_count_ -= topic.partitions.size();
-  topic_by_canonical_name_.Edit().erase(CanonicalTopicName(topic.name));
+  UnindexName(topic);
   return topic;
+}
+
+void MetadataImage::RenameTopic(TopicId id, std::string name,
+                                std::optional<TopicDeletion> deletion) {
+  Topic& topic = EditTopic(id);
+  UnindexName(topic);
+  topic.name = std::move(name);
+  topic.deletion = std::move(deletion);
+  IndexName(topic);
+}
+
+void MetadataImage::IndexName(const Topic& topic) {
+  if (topic.deletion) {
+    deleted_.Edit().emplace(topic.deletion->unix_ms, topic.id);
+    deleted_partition_count_ += topic.partitions.size();
+  } else {
+    topic_by_canonical_name_.Edit().emplace(CanonicalTopicName(topic.name), topic.id);
+  }
+}
+
+void MetadataImage::UnindexName(const Topic& topic) {
+  if (topic.deletion) {
+    deleted_.Edit().erase({topic.deletion->unix_ms, topic.id});
+    deleted_partition_count_ -= topic.partitions.size();
+  } else {
+    topic_by_canonical_name_.Edit().erase(CanonicalTopicName(topic.name));
+  }
 }
 
 void MetadataImage::PutPartition(const PartitionId& id, Partition partition) {
@@ -130,6 +162,7 @@ void MetadataImage::PutPartition(const PartitionId& id, Partition partition) {
   if (index == partitions.size()) {
     partitions.push_back({});
     ++partition_count_;
+    if (FindTopic(id.topic)->deletion) ++deleted_partition_count_;
     Index(id, partition);
   } else if (partition.replicas != partitions[index].replicas ||
              partition.IsMoving() != partitions[index].IsMoving()) {
@@ -148,6 +181,7 @@ void MetadataImage::RemoveLastPartition(TopicId id) {
   Unindex({id, PartitionIndex(static_cast<int32_t>(partitions.size()) - 1)}, partitions.back());
   partitions.pop_back();
   --partition_count_;
+  if (FindTopic(id)->deletion) --deleted_partition_count_;
 }
 
 void MetadataImage::Index(const PartitionId& id, const Partition& partition) {

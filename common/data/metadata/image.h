@@ -2,10 +2,13 @@
 #define CONCLAVE_COMMON_DATA_METADATA_IMAGE_H_
 
 #include <cstddef>
+#include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -14,11 +17,11 @@
 #include "common/data/metadata/broker.h"
 #include "common/data/metadata/contents.h"
 #include "common/data/metadata/copy_on_write.h"
-#include "common/data/metadata/deleted_topics.h"
 #include "common/data/metadata/delta.h"
 #include "common/data/metadata/history_mark.h"
 #include "common/data/metadata/partition.h"
 #include "common/data/metadata/position.h"
+#include "common/data/metadata/purged_topics.h"
 #include "common/data/metadata/topic.h"
 #include "conclave/v1/metadata_records.pb.h"
 
@@ -30,7 +33,7 @@ namespace conclave {
 // After every batch, the following is true. If a partition has a leader, it is a registered,
 // unfenced broker in the partition's ISR. All replicas are on registered brokers. The partitions of
 // a topic are numbered without gaps. No two topics have colliding names, and no topic has an id in
-// deleted_topics(). See also Partition and Broker. The class is a value type. Copies share their
+// purged_topics(). See also Partition and Broker. The class is a value type. Copies share their
 // topics and partitions until one of them changes, and different threads may use different copies.
 class MetadataImage {
  public:
@@ -67,7 +70,10 @@ class MetadataImage {
   ProducerId next_producer_id() const { return contents_.next_producer_id; }
 
   const std::map<BrokerId, Broker>& brokers() const { return contents_.brokers; }
+  // All topics whose partitions the cluster keeps, including the deleted ones; see Topic::deletion.
   const TopicMap& topics() const { return *contents_.topics; }
+  // The topics that can be undeleted, as pairs of TopicDeletion::unix_ms and id, the oldest first.
+  const std::set<std::pair<int64_t, TopicId>>& deleted_topics() const { return *deleted_; }
   // Settings of brokers. The key is the broker's id in decimal, or "" for the settings of the
   // cluster.
   const std::map<std::string, ConfigMap>& broker_configs() const {
@@ -80,8 +86,8 @@ class MetadataImage {
   const ConfigMap& ConfigsOfGroup(const std::string& group) const;
   // Returns the defaults that the cluster has set for a topic, by the keys of the topic settings.
   ConfigMap DefaultsOfTopic(std::string_view topic) const;
-  // The topics that were deleted last. No new topic can get one of their ids.
-  const DeletedTopics& deleted_topics() const { return *contents_.deleted_topics; }
+  // The topics that were purged last. No new topic can get one of their ids.
+  const PurgedTopics& purged_topics() const { return *contents_.purged_topics; }
   const SecurityMetadata& security() const { return contents_.security; }
   const BalanceState& balance() const { return *contents_.balance; }
   // Nodes may write everything up to feature_level(). All nodes must support required_level(),
@@ -90,11 +96,18 @@ class MetadataImage {
   FeatureLevel required_level() const { return contents_.required_level; }
   // Returns UNSUPPORTED_VERSION unless `release` supports both.
   absl::Status CheckSupportedBy(const Release& release) const;
+  // The number of all partitions, and of those that belong to deleted topics.
   size_t partition_count() const { return partition_count_; }
+  size_t deleted_partition_count() const { return deleted_partition_count_; }
+  // The numbers of the topics and the partitions that clients can see.
+  size_t visible_topic_count() const { return topics().size() - deleted_->size(); }
+  size_t visible_partition_count() const { return partition_count_ - deleted_partition_count_; }
 
   // Return nullptr if the item does not exist. The pointers are valid until the image changes.
   const Broker* FindBroker(BrokerId id) const;
+  // Also finds a deleted topic. Use FindVisibleTopic() for an id that a client has sent.
   const Topic* FindTopic(TopicId id) const;
+  const Topic* FindVisibleTopic(TopicId id) const;
   const Topic* FindTopic(std::string_view name) const;
   // Returns the topic whose name equals `name` or collides with it (see CanonicalTopicName).
   const Topic* FindColliding(std::string_view name) const;
@@ -121,6 +134,10 @@ class MetadataImage {
   void RemoveBroker(BrokerId id);
   void PutTopic(Topic topic);
   Topic TakeTopic(TopicId id);
+  // Gives a topic another name and deletion. `name` is the value for Topic::name.
+  void RenameTopic(TopicId id, std::string name, std::optional<TopicDeletion> deletion);
+  void IndexName(const Topic& topic);
+  void UnindexName(const Topic& topic);
   Topic& EditTopic(TopicId id) { return contents_.topics.Edit().at(id).Edit(); }
   // Replaces a partition. If `id.index` equals the number of partitions of the topic, adds a new
   // one. It must not be greater.
@@ -137,7 +154,9 @@ class MetadataImage {
   std::map<BrokerId, CopyOnWrite<std::set<PartitionId>>> partitions_on_;
   std::map<BrokerId, CopyOnWrite<std::set<PartitionId>>> partitions_led_by_;
   CopyOnWrite<std::set<PartitionId>> moving_;
+  CopyOnWrite<std::set<std::pair<int64_t, TopicId>>> deleted_;
   size_t partition_count_ = 0;
+  size_t deleted_partition_count_ = 0;
 };
 
 }  // namespace conclave

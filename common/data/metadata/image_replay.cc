@@ -128,7 +128,7 @@ absl::StatusOr<MetadataImage> MetadataImage::FromProto(const v1::MetadataImagePr
     if (!status.ok()) return status;
     if (status = CheckNoPartitionTwice(proto, image); !status.ok()) return status;
     for (const std::string& id : proto.deleted_topic_ids()) {
-      if (status = replay.RestoreDeleted(id); !status.ok()) return status;
+      if (status = replay.RestorePurged(id); !status.ok()) return status;
     }
     return replay.Finish();
   };

@@ -96,17 +96,17 @@ TEST_F(ImageTest, RoundTripsThroughProto) {
 
 TEST_F(ImageTest, TheIdOfADeletedTopicCannotBeUsedAgain) {
   Apply(BatchOf().RemoveTopic(topic_));
-  EXPECT_TRUE(image_.deleted_topics().Contains(topic_));
+  EXPECT_TRUE(image_.purged_topics().Contains(topic_));
   EXPECT_EQ((Refuse(BatchOf().Topic(topic_, "t").Whole(topic_, 0, PartitionOn({1})))),
             v1::CORRUPT_MESSAGE);
   const auto back = MetadataImage::FromProto(image_.ToProto(), image_.position());
   ASSERT_TRUE(back.ok()) << back.status();
   EXPECT_TRUE(*back == image_);
-  EXPECT_TRUE(back->deleted_topics().Contains(topic_));
+  EXPECT_TRUE(back->purged_topics().Contains(topic_));
 }
 
 TEST_F(ImageTest, TheOldestOfManyDeletedTopicsAreForgotten) {
-  const uint64_t many = DeletedTopics::kMaxRemembered;
+  const uint64_t many = PurgedTopics::kMaxRemembered;
   // All in one batch, which is then rolled back as a whole.
   BatchOf batch;
   for (uint64_t n = 10; n < 10 + many + 2; ++n) {
@@ -115,11 +115,11 @@ TEST_F(ImageTest, TheOldestOfManyDeletedTopicsAreForgotten) {
   BatchOf broken = batch;
   Refuse(broken.RemoveTopic(TopicNumber(2)));
   Apply(batch);
-  EXPECT_EQ(image_.deleted_topics().in_order().size(), many);
-  EXPECT_FALSE(image_.deleted_topics().Contains(TopicNumber(11)));
-  EXPECT_EQ(image_.deleted_topics().in_order().front(), TopicNumber(12));
-  EXPECT_TRUE(image_.deleted_topics().Contains(TopicNumber(12)));
-  EXPECT_EQ(image_.deleted_topics().in_order().back(), TopicNumber(11 + many));
+  EXPECT_EQ(image_.purged_topics().in_order().size(), many);
+  EXPECT_FALSE(image_.purged_topics().Contains(TopicNumber(11)));
+  EXPECT_EQ(image_.purged_topics().in_order().front(), TopicNumber(12));
+  EXPECT_TRUE(image_.purged_topics().Contains(TopicNumber(12)));
+  EXPECT_EQ(image_.purged_topics().in_order().back(), TopicNumber(11 + many));
   // The rollback must also restore the oldest id at its place.
   Refuse(BatchOf().RemoveTopic(topic_).RemoveTopic(topic_));
   Apply(BatchOf().Topic(TopicNumber(11), "again"));
@@ -272,6 +272,22 @@ TEST_F(ImageTest, SurvivesAnyBytesThatParse) {
     }
   }
   EXPECT_LT(taken, 20000);
+}
+
+TEST_F(ImageTest, ADeletionAndAnUndeleteAreCheckedAndRolledBack) {
+  EXPECT_EQ(Refuse(BatchOf().UndeleteTopic(topic_, "u")), v1::CORRUPT_MESSAGE);
+  Refuse(BatchOf().DeleteTopic(topic_, "t").DeleteTopic(topic_, "t"));
+  EXPECT_EQ(image_.deleted_partition_count(), 0u);
+  Apply(BatchOf().DeleteTopic(topic_, "t").Topic(TopicNumber(9), "t"));
+  Refuse(BatchOf().UndeleteTopic(topic_, "t"));
+  Refuse(BatchOf().UndeleteTopic(topic_, "__consumer_offsets"));
+  Refuse(BatchOf().RemoveTopic(topic_).RemoveTopic(topic_));
+  const MetadataImage copy = MetadataImage::FromProto(image_.ToProto(), image_.position()).value();
+  for (const MetadataImage* image : {&copy, &std::as_const(image_)}) {
+    EXPECT_EQ(image->deleted_partition_count(), 2u);
+    EXPECT_EQ(image->deleted_topics().size(), 1u);
+    EXPECT_EQ(image->FindTopic(std::string_view("t"))->id, TopicNumber(9));
+  }
 }
 
 }  // namespace

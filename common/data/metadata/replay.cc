@@ -51,6 +51,15 @@ std::optional<std::string> ValueOf(const v1::ConfigRecord& record) {
   return record.has_value() ? std::optional<std::string>(record.value()) : std::nullopt;
 }
 
+std::string NameIn(const v1::TopicRecord& record) {
+  return record.has_deleted_unix_ms() ? NameWhileDeleted(record.name()) : record.name();
+}
+
+std::optional<TopicDeletion> DeletionIn(const v1::TopicRecord& record) {
+  if (!record.has_deleted_unix_ms()) return std::nullopt;
+  return TopicDeletion{record.name(), record.deleted_unix_ms()};
+}
+
 }  // namespace
 
 absl::Status MetadataReplay::Record(const v1::MetadataRecord& record) {
@@ -65,6 +74,8 @@ absl::Status MetadataReplay::Record(const v1::MetadataRecord& record) {
       return Replay(record.unregister_broker());
     case v1::MetadataRecord::kTopic:
       return Replay(record.topic());
+    case v1::MetadataRecord::kTopicChange:
+      return ReplayTopicChange(record.topic_change());
     case v1::MetadataRecord::kRemoveTopic:
       return Replay(record.remove_topic());
     case v1::MetadataRecord::kPartition:
@@ -101,13 +112,13 @@ absl::Status MetadataReplay::Restore(const v1::BrokerState& state) {
   return absl::OkStatus();
 }
 
-absl::Status MetadataReplay::RestoreDeleted(const std::string& topic_id) {
+absl::Status MetadataReplay::RestorePurged(const std::string& topic_id) {
   const auto id = TopicId::FromBytes(topic_id);
   if (!id || id->IsNone()) return InvalidRecord("the id of a deleted topic is invalid");
-  if (image_.FindTopic(*id) != nullptr || image_.deleted_topics().Contains(*id)) {
+  if (image_.FindTopic(*id) != nullptr || image_.purged_topics().Contains(*id)) {
     return InvalidRecord(absl::StrCat("deleted topic ", id->ToString(), " occurs twice"));
   }
-  RememberDeleted(*id);
+  RememberPurged(*id);
   return absl::OkStatus();
 }
 
@@ -277,22 +288,46 @@ absl::Status MetadataReplay::Replay(const v1::UnregisterBrokerRecord& record) {
 absl::Status MetadataReplay::Replay(const v1::TopicRecord& record) {
   const auto id = TopicId::FromBytes(record.topic_id());
   if (!id || id->IsNone()) return InvalidRecord("a topic id is invalid");
-  if (auto status = CheckTopicName(record.name()); !status.ok()) {
-    return InvalidRecord(std::string(status.message()));
-  }
   if (image_.FindTopic(*id) != nullptr) {
     return InvalidRecord(absl::StrCat("topic id ", id->ToString(), " is already in use"));
   }
-  if (image_.deleted_topics().Contains(*id)) {
+  if (image_.purged_topics().Contains(*id)) {
     return InvalidRecord(absl::StrCat("topic id ", id->ToString(), " belongs to a deleted topic"));
   }
-  if (const Topic* other = image_.FindColliding(record.name()); other != nullptr) {
-    return InvalidRecord(
-        absl::StrCat("topic ", record.name(), " collides with topic ", other->name));
-  }
+  RETURN_IF_ERROR(CheckNameOf(record));
+  const std::string name = NameIn(record);
   undo_.push_back([this, id = *id] { image_.TakeTopic(id); });
-  image_.PutTopic(Topic{*id, record.name(), {}, image_.DefaultsOfTopic(record.name())});
-  delta_.TopicCreated(*id, record.name());
+  image_.PutTopic(Topic{*id, name, {}, image_.DefaultsOfTopic(name), {}, DeletionIn(record)});
+  delta_.TopicCreated(*id, name);
+  return absl::OkStatus();
+}
+
+absl::Status MetadataReplay::CheckNameOf(const v1::TopicRecord& record) const {
+  if (auto status = CheckTopicName(record.name()); !status.ok()) {
+    return InvalidRecord(std::string(status.message()));
+  }
+  const Topic* other = image_.FindColliding(record.name());
+  if (other == nullptr || record.has_deleted_unix_ms()) return absl::OkStatus();
+  return InvalidRecord(absl::StrCat("topic ", record.name(), " collides with topic ", other->name));
+}
+
+absl::Status MetadataReplay::ReplayTopicChange(const v1::TopicRecord& record) {
+  const auto id = TopicId::FromBytes(record.topic_id());
+  const Topic* topic = id ? image_.FindTopic(*id) : nullptr;
+  if (topic == nullptr) return UnknownTopic(record.topic_id());
+  if (topic->deletion.has_value() == record.has_deleted_unix_ms()) {
+    return InvalidRecord(absl::StrCat("topic ", id->ToString(),
+                                      topic->deletion ? " is deleted already" : " is not deleted"));
+  }
+  // The settings in effect would change, because internal topics get no defaults.
+  if (IsInternalTopicName(topic->name) || IsInternalTopicName(record.name()))
+    return InvalidRecord("an internal topic can only be purged, and never be undeleted");
+  RETURN_IF_ERROR(CheckNameOf(record));
+  undo_.push_back([this, id = *id, name = topic->name, deletion = topic->deletion] {
+    image_.RenameTopic(id, name, deletion);
+  });
+  delta_.TopicRenamed(*id, topic->name);
+  image_.RenameTopic(*id, NameIn(record), DeletionIn(record));
   return absl::OkStatus();
 }
 
@@ -300,9 +335,9 @@ absl::Status MetadataReplay::Replay(const v1::RemoveTopicRecord& record) {
   const auto id = TopicId::FromBytes(record.topic_id());
   if (!id || image_.FindTopic(*id) == nullptr) return UnknownTopic(record.topic_id());
   auto topic = std::make_shared<Topic>(image_.TakeTopic(*id));
-  delta_.TopicDeleted(*id, topic->name);
+  delta_.TopicPurged(*id, topic->name);
   undo_.push_back([this, topic] { image_.PutTopic(std::move(*topic)); });
-  RememberDeleted(*id);
+  RememberPurged(*id);
   return absl::OkStatus();
 }
 
@@ -436,9 +471,9 @@ void MetadataReplay::PutBroker(Broker broker) {
   delta_.brokers.insert(id);
 }
 
-void MetadataReplay::RememberDeleted(TopicId id) {
-  const auto forgotten = image_.contents_.deleted_topics.Edit().Add(id);
-  undo_.push_back([this, forgotten] { image_.contents_.deleted_topics.Edit().UndoAdd(forgotten); });
+void MetadataReplay::RememberPurged(TopicId id) {
+  const auto forgotten = image_.contents_.purged_topics.Edit().Add(id);
+  undo_.push_back([this, forgotten] { image_.contents_.purged_topics.Edit().UndoAdd(forgotten); });
 }
 
 absl::Status MetadataReplay::CheckReplicasAreRegistered(const Partition& partition) const {

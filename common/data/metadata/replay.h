@@ -22,8 +22,8 @@ class MetadataReplay {
   absl::Status Record(const v1::MetadataRecord& record);
   // Adds a broker from a complete image. Its state has fields that no single record contains.
   absl::Status Restore(const v1::BrokerState& state);
-  // Adds a deleted topic from a complete image. All topics must have been added before.
-  absl::Status RestoreDeleted(const std::string& topic_id);
+  // Adds the id of a purged topic from a complete image. All topics must have been added before.
+  absl::Status RestorePurged(const std::string& topic_id);
 
   // Checks the rules between brokers and partitions after the last record, and sets the position of
   // the image.
@@ -39,6 +39,9 @@ class MetadataReplay {
   absl::Status Replay(const v1::BrokerChangeRecord& record);
   absl::Status Replay(const v1::UnregisterBrokerRecord& record);
   absl::Status Replay(const v1::TopicRecord& record);
+  absl::Status ReplayTopicChange(const v1::TopicRecord& record);
+  // Checks the name in the record. It must be free, unless the record is for a deleted topic.
+  absl::Status CheckNameOf(const v1::TopicRecord& record) const;
   absl::Status Replay(const v1::RemoveTopicRecord& record);
   absl::Status Replay(const v1::PartitionRecord& record);
   absl::Status Replay(const v1::PartitionChangeRecord& record);
@@ -58,7 +61,7 @@ class MetadataReplay {
   SecurityMetadata& EditSecurity();
 
   void PutBroker(Broker broker);
-  void RememberDeleted(TopicId id);
+  void RememberPurged(TopicId id);
   absl::Status CheckReplicasAreRegistered(const Partition& partition) const;
   absl::Status CheckLeader(const PartitionId& id) const;
 

@@ -64,6 +64,17 @@ class BatchOf {
     batch_.mutable_records()->rbegin()->mutable_topic()->set_name(name);
     return *this;
   }
+  BatchOf& DeleteTopic(TopicId id, const std::string& name, int64_t unix_ms = 1) {
+    UndeleteTopic(id, name);
+    batch_.mutable_records()->rbegin()->mutable_topic_change()->set_deleted_unix_ms(unix_ms);
+    return *this;
+  }
+  BatchOf& UndeleteTopic(TopicId id, const std::string& name) {
+    v1::TopicRecord& record = *Add().mutable_topic_change();
+    record.set_topic_id(id.ToBytes());
+    record.set_name(name);
+    return *this;
+  }
   BatchOf& RemoveTopic(TopicId id) {
     Add().mutable_remove_topic()->set_topic_id(id.ToBytes());
     return *this;

@@ -1,7 +1,9 @@
 #ifndef CONCLAVE_COMMON_DATA_METADATA_TOPIC_H_
 #define CONCLAVE_COMMON_DATA_METADATA_TOPIC_H_
 
+#include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 
 #include "common/base/types/ids.h"
@@ -13,8 +15,19 @@ namespace conclave {
 // Settings that were set explicitly, by key. A key that is not in the map has its default.
 using ConfigMap = std::map<std::string, std::string>;
 
+// The state of a topic that has been deleted and can still be undeleted.
+struct TopicDeletion {
+  // The name that the topic had.
+  std::string name;
+  // The clock of the active controller at the deletion, in milliseconds since 1970.
+  int64_t unix_ms = 0;
+
+  friend bool operator==(const TopicDeletion&, const TopicDeletion&) = default;
+};
+
 struct Topic {
   TopicId id;
+  // A deleted topic has the name that NameWhileDeleted() returns. No lookup by name finds it.
   std::string name;
   // The partitions in order: the partition with number N is at index N.
   CopyOnWriteVector<Partition> partitions;
@@ -22,6 +35,9 @@ struct Topic {
   // keys. Internal topics get no such defaults.
   ConfigMap configs;
   ConfigMap own_configs = {};
+  // Present from the deletion of the topic until it is undeleted or purged. The brokers keep
+  // replicating a deleted topic, but clients cannot see it (docs/decisions/0074-undelete.md).
+  std::optional<TopicDeletion> deletion = {};
 
   friend bool operator==(const Topic&, const Topic&) = default;
 };

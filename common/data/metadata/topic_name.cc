@@ -57,6 +57,8 @@ bool IsReservedTopicName(std::string_view name) {
   return IsInternalTopicName(canonical) || canonical == "__share_group_state";
 }
 
+std::string NameWhileDeleted(std::string_view name) { return std::string(name) + "~deleted"; }
+
 std::string CanonicalTopicName(std::string_view name) {
   std::string canonical(name);
   std::replace(canonical.begin(), canonical.end(), '.', '_');

@@ -22,6 +22,9 @@ bool IsInternalTopicName(std::string_view name);
 // internal topic of this version or of a planned one. An upgrade would take such a topic over.
 bool IsReservedTopicName(std::string_view name);
 
+// Returns "<name>~deleted", which messages show for a deleted topic. No valid name has a '~'.
+std::string NameWhileDeleted(std::string_view name);
+
 // Returns the name with '.' replaced by '_'. Both characters look the same in the names of metrics.
 // Two topic names therefore collide if their canonical names are equal.
 std::string CanonicalTopicName(std::string_view name);

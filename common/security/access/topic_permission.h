@@ -12,8 +12,8 @@
 namespace conclave::security {
 
 // Checks a permission for the topic that a request names by its name, by its id, or by both.
-// `check` takes a name. An unknown id passes, because it stands for no topic. The denial of an id
-// does not reveal the name of its topic.
+// `check` takes a name. The id of an unknown or deleted topic passes, because it stands for no
+// topic. The denial of an id does not reveal the name of its topic.
 template <class Check>
 absl::Status CheckNamedTopic(const MetadataImage& image, const std::string& name,
                              const std::string& topic_id, Check check) {
@@ -21,7 +21,7 @@ absl::Status CheckNamedTopic(const MetadataImage& image, const std::string& name
     if (absl::Status allowed = check(name); !allowed.ok()) return allowed;
   }
   const auto id = TopicId::FromBytes(topic_id);
-  const Topic* topic = id ? image.FindTopic(*id) : nullptr;
+  const Topic* topic = id ? image.FindVisibleTopic(*id) : nullptr;
   if (topic == nullptr || topic->name == name) return absl::OkStatus();
   const absl::Status allowed = check(topic->name);
   if (ErrorCodeOf(allowed) != v1::TOPIC_AUTHORIZATION_FAILED) return allowed;

@@ -8,6 +8,15 @@
 
 namespace conclave::controller {
 
+absl::Status CheckSettingLevel(const SettingDefinition& definition, FeatureLevel level) {
+  if (definition.level <= level) return absl::OkStatus();
+  return MakeError(
+      v1::UNSUPPORTED_VERSION,
+      absl::StrCat("setting ", definition.key, " while the cluster runs needs feature level ",
+                   definition.level, ", but the cluster has level ", level,
+                   ". Upgrade all nodes, and run 'conclave cluster upgrade'"));
+}
+
 absl::StatusOr<ConfigMap> ApplyAlterations(const SettingsSchema& schema, FeatureLevel level,
                                            const ConfigMap& stored,
                                            const v1::AlterConfigsRequest& request) {
@@ -15,12 +24,7 @@ absl::StatusOr<ConfigMap> ApplyAlterations(const SettingsSchema& schema, Feature
   // The map of the request has no fixed order, but the first error must always be the same.
   for (const auto& [key, value] : ConfigMap(request.set().begin(), request.set().end())) {
     ASSIGN_OR_RETURN(after[key], schema.Check(key, value));
-    if (const FeatureLevel needed = schema.Find(key)->level; needed > level) {
-      return MakeError(v1::UNSUPPORTED_VERSION,
-                       absl::StrCat("setting ", key, " while the cluster runs needs feature level ",
-                                    needed, ", but the cluster has level ", level,
-                                    ". Upgrade all nodes, and run 'conclave cluster upgrade'"));
-    }
+    RETURN_IF_ERROR(CheckSettingLevel(*schema.Find(key), level));
   }
   for (const std::string& key : request.unset()) {
     if (schema.Find(key) == nullptr) return schema.UnknownKey(key);

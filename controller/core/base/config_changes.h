@@ -4,12 +4,16 @@
 #include <string>
 #include <vector>
 
+#include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "common/data/config/setting.h"
 #include "common/data/metadata/image.h"
 #include "conclave/v1/admin.pb.h"
 
 namespace conclave::controller {
+
+// Returns UNSUPPORTED_VERSION if the metadata may not have a value for the setting at `level`.
+absl::Status CheckSettingLevel(const SettingDefinition& definition, FeatureLevel level);
 
 // Returns the stored settings of a resource after the request, with values in their canonical form.
 // Returns INVALID_CONFIG for a key or a value that `schema` does not accept, and

@@ -43,8 +43,8 @@ std::string ShortenedReport(std::string what) {
 }
 
 bool ReplicaReports::BrokerReports::IsEmpty() const {
-  return damages.empty() && ends.empty() && disks.empty() && unreachable.empty() &&
-         set_aside.empty();
+  return damages.empty() && ends.empty() && disks.empty() && needing_room.empty() &&
+         unreachable.empty() && set_aside.empty();
 }
 
 const ReplicaReports::BrokerReports& ReplicaReports::Of(BrokerId broker) const {
@@ -63,6 +63,14 @@ void ReplicaReports::ReadDisks(BrokerId broker, const v1::BrokerHeartbeat& heart
     disk.full.Update(report.refuses_records(), reported.reported_at);
     if (disk.has_failed || disk.hangs || disk.full.WasRecentlyFull()) reported.disks[*id] = disk;
   }
+  for (const std::string& bytes : heartbeat.directories_needing_room()) {
+    if (const auto id = DirectoryId::FromBytes(bytes)) reported.needing_room.insert(*id);
+  }
+}
+
+bool ReplicaReports::IsRoomNeeded() const {
+  return std::ranges::any_of(brokers_,
+                             [](const auto& each) { return !each.second.needing_room.empty(); });
 }
 
 bool ReplicaReports::Update(const MetadataImage& image, BrokerId broker,

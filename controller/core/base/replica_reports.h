@@ -78,6 +78,11 @@ class ReplicaReports {
   const Ends& EndsOn(BrokerId broker) const;
   bool IsDamaged(BrokerId broker, const PartitionId& id) const;
   Disk DiskOf(BrokerId broker, DirectoryId directory) const;
+  // Returns true if the directory, or any directory, needs the room that deleted topics use.
+  bool NeedsRoom(BrokerId broker, DirectoryId directory) const {
+    return Of(broker).needing_room.contains(directory);
+  }
+  bool IsRoomNeeded() const;
   // Returns the last reported value, also after the end of a session; 0 if there is none.
   uint64_t FreeBytesOf(DirectoryId directory) const;
   // Returns true if `follower` reports that it cannot reach `leader`.
@@ -100,6 +105,7 @@ class ReplicaReports {
     MonotonicTime reported_at;
     // Only the disks with a problem.
     std::map<DirectoryId, Disk> disks;
+    std::set<DirectoryId> needing_room;
     std::set<BrokerId> unreachable;
     std::vector<SetAside> set_aside;
 

@@ -96,7 +96,9 @@ v1::DescribeTopicsResponse DescribeTopics(const MetadataImage& image,
   v1::DescribeTopicsResponse response;
   if (request.names().empty()) {
     std::map<std::string, const Topic*> by_name;
-    for (const auto& [id, topic] : image.topics()) by_name.emplace(topic->name, &*topic);
+    for (const auto& [id, topic] : image.topics()) {
+      if (!topic->deletion) by_name.emplace(topic->name, &*topic);
+    }
     for (const auto& [name, topic] : by_name)
       FillTopic(image, *topic, reports, *response.add_topics());
   }

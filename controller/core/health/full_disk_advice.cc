@@ -21,7 +21,8 @@ std::string FullDiskAdvice(const MetadataImage& image, BrokerId broker) {
   bool has_retention = false;
   bool has_compaction = false;
   for (const auto& [id, topic] : image.topics()) {
-    if (IsInternalTopicName(topic->name) || !HasReplicaOn(*topic, broker)) continue;
+    if (IsInternalTopicName(topic->name) || topic->deletion || !HasReplicaOn(*topic, broker))
+      continue;
     const auto policy = topic->configs.find("cleanup.policy");
     const bool only_compacted = policy != topic->configs.end() && policy->second == "compact";
     (only_compacted ? has_compaction : has_retention) = true;

@@ -10,6 +10,7 @@
 #include "absl/strings/str_join.h"
 #include "common/base/error/error.h"
 #include "common/data/config/topic_config.h"
+#include "controller/core/base/deleted_topics.h"
 #include "controller/core/health/directory_health.h"
 #include "controller/core/health/listener_health.h"
 
@@ -81,6 +82,7 @@ class HealthAssessment {
 
   v1::GetHealthResponse Run() {
     AssessPartitions();
+    AssessDeletedTopics();
     for (const auto& [id, broker] : in_.image.brokers()) AssessBroker(broker);
     for (const auto& [id, why] : in_.other_histories) AddOtherHistory(id, why);
     AddFindings(FindListenerProblems(in_.image));
@@ -88,8 +90,8 @@ class HealthAssessment {
     response_.set_cluster_id(in_.image.cluster_id().ToBytes());
     response_.set_brokers(static_cast<int32_t>(in_.image.brokers().size()));
     response_.set_controllers(in_.quorum.voters_size());
-    response_.set_topics(static_cast<int32_t>(in_.image.topics().size()));
-    response_.set_partitions(static_cast<int32_t>(in_.image.partition_count()));
+    response_.set_topics(static_cast<int32_t>(in_.image.visible_topic_count()));
+    response_.set_partitions(static_cast<int32_t>(in_.image.visible_partition_count()));
     return std::move(response_);
   }
 
@@ -101,6 +103,7 @@ class HealthAssessment {
   void AssessPartitions() {
     std::map<Group, Partitions> groups;
     for (const auto& [topic_id, topic] : in_.image.topics()) {
+      if (topic->deletion) continue;
       for (size_t i = 0; i < topic->partitions.size(); ++i) {
         const PartitionId id{topic_id, PartitionIndex(static_cast<int32_t>(i))};
         if (const auto group = GroupOf(*topic, id, topic->partitions[i])) {
@@ -109,6 +112,28 @@ class HealthAssessment {
       }
     }
     for (const auto& [group, partitions] : groups) AddPartitions(group, partitions);
+  }
+
+  // Adds one warning for all deleted topics that may lack records.
+  void AssessDeletedTopics() {
+    v1::HealthFinding finding;
+    size_t count = 0;
+    for (const auto& [unix_ms, id] : in_.image.deleted_topics()) {
+      const Topic& topic = *in_.image.FindTopic(id);
+      const std::string loss = DescribePossibleLoss(topic);
+      if (!loss.empty() && ++count == 1) finding.set_cause(loss);
+    }
+    if (count == 0) return;
+    finding.set_problem(v1::HEALTH_PROBLEM_DELETED_TOPIC_INCOMPLETE);
+    finding.set_is_warning(true);
+    finding.set_what(absl::StrCat(count, count == 1 ? " deleted topic" : " deleted topics",
+                                  " cannot be undeleted with all records now"));
+    finding.set_next_step(
+        "See 'conclave topic list --deleted'. If nobody needs such a topic, run 'conclave topic "
+        "delete NAME --purge'. "
+        "A transaction that wrote to it cannot end before that, or before its partitions have "
+        "leaders");
+    *response_.add_findings() = std::move(finding);
   }
 
   // Returns nullopt if all replicas of the partition are in sync.

@@ -87,6 +87,7 @@ absl::StatusOr<std::vector<v1::HealthFinding>> FindObstaclesToStop(const Metadat
   std::map<Need, std::map<std::string, std::vector<int32_t>>> needed;
   for (const PartitionId& id : image.PartitionsOn(broker)) {
     const Topic& topic = *image.FindTopic(id.topic);
+    if (topic.deletion) continue;
     if (const auto need = NeedOf(image, topic, *image.FindPartition(id), broker, away)) {
       needed[*need][topic.name].push_back(id.index.value());
     }

@@ -40,6 +40,11 @@ bool HasOtherElectable(const Partition& partition, BrokerId broker) {
   });
 }
 
+// Returns true if the longest log among `stopped_uncleanly` has every acknowledged record.
+bool FurthestHasAllRecords(const Partition& partition) {
+  return partition.flush_policy == v1::FLUSH_POLICY_FSYNC || HasRecoveryNote(partition);
+}
+
 std::string DescribeUncleanStops(const Partition& partition) {
   std::vector<BrokerId> complete = partition.isr;
   complete.insert(complete.end(), partition.elr.begin(), partition.elr.end());
@@ -102,7 +107,8 @@ std::vector<PartitionId> LeadershipPlan::PartitionsIn(BrokerId broker,
 bool LeadershipPlan::IsUncleanAllowed(const PartitionId& id) const {
   if (unclean_once_.contains(id) || unclean_.contains(id.topic)) return true;
   const Topic& topic = *image_.FindTopic(id.topic);
-  return IsUncleanElectionEnabled(topic.configs) &&
+  // Nobody waits for a deleted topic, and an undelete must be able to report the loss.
+  return !topic.deletion && IsUncleanElectionEnabled(topic.configs) &&
          IsUncleanElectionEnabled(WithRequiredTopicConfigs(topic.name, topic.configs));
 }
 
@@ -165,6 +171,9 @@ std::optional<BrokerId> LeadershipPlan::FurthestCandidate(const PartitionId& id,
     return std::nullopt;
   // An election that an operator has requested after a recovery must leave a warning.
   if (AwaitsFirstElection(image_, partition) && unclean_once_.contains(id)) return std::nullopt;
+  // This election may lose records, so it waits until the topic is undeleted.
+  if (image_.FindTopic(id.topic)->deletion && !FurthestHasAllRecords(partition))
+    return std::nullopt;
   std::optional<BrokerId> furthest;
   std::optional<ReplicaEnd> greatest;
   for (const BrokerId broker : partition.InAssignmentOrder(partition.stopped_uncleanly)) {
@@ -256,7 +265,7 @@ void LeadershipPlan::SetLeaderAfterPowerLoss(const PartitionId& id,
 
 void LeadershipPlan::SetFurthestLeader(const PartitionId& id, BrokerId leader) {
   Partition& partition = Edit(id);
-  if (partition.flush_policy == v1::FLUSH_POLICY_FSYNC || HasRecoveryNote(partition)) {
+  if (FurthestHasAllRecords(partition)) {
     // A recovery of the quorum does not change any log.
     partition.leader = leader;
     partition.isr = {leader};

@@ -51,7 +51,7 @@ std::map<std::string, std::vector<int32_t>> FindRackViolations(const MetadataIma
     return violations;
   const RackRule rule(image);
   for (const auto& [id, topic] : image.topics()) {
-    for (size_t i = 0; i < topic->partitions.size(); ++i) {
+    for (size_t i = 0; i < topic->partitions.size() && !topic->deletion; ++i) {
       if (rule.IsBrokenBy(topic->partitions[i]))
         violations[topic->name].push_back(static_cast<int32_t>(i));
     }

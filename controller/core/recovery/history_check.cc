@@ -13,7 +13,7 @@ namespace {
 bool KnowsAllTopics(const MetadataImage& image, const v1::RegisterBrokerRequest& request) {
   return std::ranges::all_of(request.topic_ids(), [&](const std::string& bytes) {
     const auto id = TopicId::FromBytes(bytes);
-    return id && (image.FindTopic(*id) != nullptr || image.deleted_topics().Contains(*id));
+    return id && (image.FindTopic(*id) != nullptr || image.purged_topics().Contains(*id));
   });
 }
 

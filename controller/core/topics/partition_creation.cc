@@ -31,12 +31,12 @@ absl::Status CheckCount(const MetadataImage& image, const Topic& topic, int64_t 
                      absl::StrCat(wanted - present, " partitions cannot be added at once to topic ",
                                   topic.name, "; the limit is ", kMaxPartitionsPerRequest));
   }
-  const size_t in_all = image.partition_count() + static_cast<size_t>(wanted - present);
+  const size_t in_all = image.visible_partition_count() + static_cast<size_t>(wanted - present);
   if (in_all > kMaxPartitionsPerCluster) {
-    return MakeError(
-        v1::INVALID_PARTITIONS,
-        absl::StrCat("the cluster has ", image.partition_count(), " partitions; the limit is ",
-                     kMaxPartitionsPerCluster, ". Delete topics or request fewer partitions"));
+    return MakeError(v1::INVALID_PARTITIONS,
+                     absl::StrCat("the cluster has ", image.visible_partition_count(),
+                                  " partitions; the limit is ", kMaxPartitionsPerCluster,
+                                  ". Delete topics or request fewer partitions"));
   }
   return absl::OkStatus();
 }

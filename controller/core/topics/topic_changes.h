@@ -7,15 +7,8 @@
 #include "controller/core/base/change.h"
 #include "controller/core/base/replica_reports.h"
 #include "controller/core/leadership/leadership_plan.h"
-#include "controller/core/topics/topic_creation.h"
 
 namespace conclave::controller {
-
-// Deletes topics. Each name gets its own result, in the order of the request. A broker deletes its
-// replicas when it receives the record; a stopped broker does so after its next start.
-Change<v1::DeleteTopicsResponse> DeleteTopics(const MetadataImage& image,
-                                              const v1::DeleteTopicsRequest& request,
-                                              Requester requester, Now now);
 
 // Changes the settings of a topic. Either all changes take effect or none. Returns INVALID_CONFIG
 // for invalid settings, and for settings under which __consumer_offsets could lose committed

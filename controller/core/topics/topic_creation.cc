@@ -63,6 +63,8 @@ class TopicCreation {
     RETURN_IF_ERROR(CheckName(topic.name()));
     ASSIGN_OR_RETURN(const auto configs,
                      CheckTopicConfigs({topic.configs().begin(), topic.configs().end()}));
+    for (const auto& [key, value] : configs)
+      RETURN_IF_ERROR(CheckSettingLevel(*TopicSettings().Find(key), image_.feature_level()));
     ASSIGN_OR_RETURN(const auto assignments,
                      topic.assignments().empty() ? Place(topic) : ReadAssignments(topic));
     const TopicId new_id = requested_id.IsNone() ? NewTopicId() : requested_id;
@@ -93,12 +95,12 @@ class TopicCreation {
                        " occurs more than once in the request; generate one for each topic"));
     }
     const Topic* holder = image_.FindTopic(*id);
-    if (holder != nullptr && holder->name != topic.name()) {
+    if (holder != nullptr && !holder->deletion && holder->name != topic.name()) {
       return MakeError(v1::INVALID_REQUEST,
                        absl::StrCat("the requested id of topic ", topic.name(),
                                     " belongs to another topic; generate another one"));
     }
-    if (image_.deleted_topics().Contains(*id)) {
+    if (image_.purged_topics().Contains(*id) || (holder != nullptr && holder->deletion)) {
       return MakeError(
           v1::TOPIC_DELETED,
           absl::StrCat(
@@ -166,11 +168,11 @@ class TopicCreation {
           absl::StrCat("the topics of this request have more than ", kMaxPartitionsPerRequest,
                        " partitions in total; create this topic in another request"));
     }
-    if (image_.partition_count() + partitions_ + count > kMaxPartitionsPerCluster) {
-      return MakeError(
-          v1::INVALID_PARTITIONS,
-          absl::StrCat("the cluster has ", image_.partition_count(), " partitions; the limit is ",
-                       kMaxPartitionsPerCluster, ". Delete topics or request fewer partitions"));
+    if (image_.visible_partition_count() + partitions_ + count > kMaxPartitionsPerCluster) {
+      return MakeError(v1::INVALID_PARTITIONS,
+                       absl::StrCat("the cluster has ", image_.visible_partition_count(),
+                                    " partitions; the limit is ", kMaxPartitionsPerCluster,
+                                    ". Delete topics or request fewer partitions"));
     }
     return absl::OkStatus();
   }
@@ -226,7 +228,7 @@ class TopicCreation {
     while (true) {
       const uint64_t high = random_.Next();
       const TopicId id = TopicId::FromRandom(high, random_.Next());
-      if (image_.FindTopic(id) == nullptr && !image_.deleted_topics().Contains(id)) return id;
+      if (image_.FindTopic(id) == nullptr && !image_.purged_topics().Contains(id)) return id;
     }
   }
 

@@ -119,9 +119,11 @@ std::string Cluster::AddPartitions(const std::string& topic, int partitions) {
   return added->ok() ? WaitUntilLed(topic, partitions) : Describe(*added);
 }
 
-std::string Cluster::DeleteTopic(const std::string& name) {
+std::string Cluster::DeleteTopic(const std::string& name, bool purge) {
   v1::DeleteTopicsRequest request;
   request.add_names(name);
+  request.add_topic_ids(IdOf(name, 0).topic.ToBytes());
+  request.set_purge(purge);
   std::optional<absl::Status> deleted;
   admin_->DeleteTopics(request, [&deleted](absl::StatusOr<v1::DeleteTopicsResponse> response) {
     deleted = response.ok() ? StatusFromError(response->topics(0).error()) : response.status();
@@ -130,6 +132,14 @@ std::string Cluster::DeleteTopic(const std::string& name) {
     return "no answer to the deletion";
   }
   return deleted->ok() ? "" : Describe(*deleted);
+}
+
+std::string Cluster::UndeleteTopic(const v1::UndeleteTopicRequest& request) {
+  std::optional<absl::Status> undeleted;
+  admin_->UndeleteTopic(request, [&undeleted](const auto& answer) { undeleted = answer.status(); });
+  if (!RunUntil(Duration::Seconds(60), [&undeleted] { return undeleted.has_value(); }))
+    return "no answer to the undelete";
+  return undeleted->ok() ? "" : Describe(*undeleted);
 }
 
 std::string Cluster::Alter(const std::string& topic,
@@ -262,6 +272,7 @@ std::string Cluster::WhyNotWhole(const std::string& topic) {
 std::string Cluster::WhyNotEverythingIsWhole() {
   if (std::string why = plane_.WhyNotWhole(); !why.empty()) return why;
   for (const auto& [id, topic] : ActiveImage()->topics()) {
+    if (topic->deletion) continue;
     if (std::string why = WhyNotWhole(topic->name); !why.empty()) return why;
   }
   return "";

@@ -58,7 +58,9 @@ class Cluster {
   // Returns "" or the reason for a failure.
   std::string AddPartitions(const std::string& topic, int partitions);
   // Retries until there is an answer. Returns "" or the reason for a failure.
-  std::string DeleteTopic(const std::string& name);
+  std::string DeleteTopic(const std::string& name, bool purge = false);
+  std::string PurgeTopic(const std::string& name) { return DeleteTopic(name, /*purge=*/true); }
+  std::string UndeleteTopic(const v1::UndeleteTopicRequest& request);
   // Returns "" or the reason for a failure.
   std::string Alter(const std::string& topic, const std::map<std::string, std::string>& configs);
   // Does not wait for the result.

@@ -200,7 +200,7 @@ TEST_P(Scenario, R37ATopicThatIsCreatedAgainIsEmptyOnAReturningBroker) {
   const int away = Others(leader).front();
   for (int i = 0; i < 10; ++i) SendAndWait(leader, "old" + std::to_string(i));
   plane().Crash(away);
-  ASSERT_EQ(cluster_.DeleteTopic("t"), "");
+  ASSERT_EQ(cluster_.PurgeTopic("t"), "");
   plane().Start(away);
   ASSERT_EQ(cluster_.CreateTopic("t", 1, 3), "");
   acknowledged_.clear();
@@ -252,7 +252,7 @@ TEST_P(Scenario, R37TopicsThatAreDeletedWhileTheirLogsAreCreatedLeaveNothing) {
     // Sends a record while logs are being created.
     SendAndWait(cluster_.LeaderOf("t", 0), "during" + std::to_string(round));
     if (round == 1) plane().Crash(kFirstBroker);
-    ASSERT_EQ(cluster_.DeleteTopic("many"), "");
+    ASSERT_EQ(cluster_.PurgeTopic("many"), "");
     if (round == 1) plane().Start(kFirstBroker);
   }
   ASSERT_EQ(cluster_.CreateTopic("many", kMany, 3), "");
@@ -319,7 +319,7 @@ TEST_P(Scenario, R28AnIncompleteTopicDoesNotDisturbTheNextOneOfItsName) {
   for (int i = 0; i < 3; ++i) {
     ASSERT_EQ(cluster_.CreateTopic("many", 20, 3), "");
     cluster_.RunFor(Duration::Milliseconds(cluster_.random().Between(1, 3000)));
-    ASSERT_EQ(cluster_.DeleteTopic("many"), "");
+    ASSERT_EQ(cluster_.PurgeTopic("many"), "");
     cluster_.RunFor(Duration::Milliseconds(cluster_.random().Between(1, 1000)));
   }
   SendAndWait(leader, "meanwhile");
@@ -346,7 +346,7 @@ TEST_P(Scenario, R28ABrokerWithoutDescriptorsWorksAgainAfterATopicIsDeleted) {
   plane().Start(limited);
   cluster_.RunFor(Duration::Seconds(20));
   EXPECT_FALSE(plane().IsServing(limited));
-  ASSERT_EQ(cluster_.DeleteTopic("many"), "");
+  ASSERT_EQ(cluster_.PurgeTopic("many"), "");
   ExpectWholeAndNothingLost();
 }
 

@@ -211,7 +211,7 @@ TEST_P(Shards, ATopicIsDeletedAndCreatedAgainWhileAShardIsSlow) {
         *plane().DisksOf(kBroker)[0].shard_executors[static_cast<size_t>(round % 2)];
     slow.Pause();
     cluster_.scheduler().After(Duration::Seconds(2), [&slow] { slow.Resume(); });
-    ASSERT_EQ(cluster_.DeleteTopic("t"), "");
+    ASSERT_EQ(cluster_.PurgeTopic("t"), "");
     ASSERT_EQ(cluster_.CreateTopic("t", kPartitions, 1), "");
     cluster_.RunFor(Duration::Seconds(3));
     EXPECT_EQ(Writable().size(), size_t{kPartitions});

@@ -35,6 +35,7 @@
 #include "tests/simulation/cluster/transactions/transaction_workload.h"
 #include "tests/simulation/controllers/quorum_workload.h"
 #include "tests/simulation/controllers/upgrade_workload.h"
+#include "tests/simulation/cluster/undelete_workload.h"
 
 namespace conclave::cluster_sim {
 namespace {
@@ -99,7 +100,9 @@ class Run : private control_sim::ControlPlane::Observer {
       if (swarm_.balances) balance.Begin();
       SettingsWorkload settings(cluster_, random_.Fork("settings"), result_.coverage);
       if (swarm_.changes_settings) settings.Begin();
+      if (swarm_.undeletes) undeletes_.emplace(cluster_, random_.Fork("undelete"), result_.coverage).Begin();
       cluster_.RunFor(swarm_.faults_for);
+      if (undeletes_) undeletes_->End();
       settings.End();
       directories.End();
       balance.End();
@@ -331,6 +334,7 @@ class Run : private control_sim::ControlPlane::Observer {
     const MetadataImage& image = cluster_.plane().ImageOf(active);
     for (const PartitionId& id : image.PartitionsLedBy(kNoBroker)) {
       const Partition& partition = *image.FindPartition(id);
+      if (image.FindTopic(id.topic)->deletion) continue;
       const std::string topic = image.FindTopic(id.topic)->name;
       const bool has_lost_log =
           partition.note.find("its journal is damaged") != std::string::npos ||
@@ -436,7 +440,7 @@ class Run : private control_sim::ControlPlane::Observer {
     const bool quiet =
         Await(kQuietWithin, "requests had no outcome", [&] { return IsIdle(); }) &&
         (!kafka_ || FinishKafkaClients()) && (!transactions_ || FinishTransactions()) &&
-        (!changelog_ || CheckChangelog()) &&
+        (!changelog_ || CheckChangelog()) && (!undeletes_ || undeletes_->CheckFinal()) &&
         AwaitNowAndThen(kWholeWithin, "the last records are not committed",
                         [&] { return IsAllCommitted(); }) &&
         AwaitNowAndThen(kReadWithin, "the consumer has not read everything",
@@ -554,6 +558,7 @@ class Run : private control_sim::ControlPlane::Observer {
   std::optional<ConsumerWorkload> consumer_;
   std::optional<OffsetsWorkload> offsets_;
   std::optional<OrderWorkload> order_;
+  std::optional<UndeleteWorkload> undeletes_;
   std::optional<RemovalWorkload> removals_;
   std::optional<ReassignmentWorkload> moves_;
   std::optional<ChangelogWorkload> changelog_;

@@ -160,6 +160,7 @@ Swarm Swarm::Draw(Random random) {
   DrawTransactions(random.Fork("transactions"), swarm);
   DrawBalance(random.Fork("balancer"), swarm);
   swarm.changes_settings = random.Fork("settings").Chance(0.25);
+  swarm.undeletes = random.Fork("undelete").Chance(0.3);
   // Real brokers keep some disk space free (log.dir.free.bytes.min). Most seeds switch this off, so
   // that writes fail on a full disk.
   if (random.Fork("reserve").Chance(0.4)) swarm.cluster.free_bytes_min = 32 << 10;
@@ -197,6 +198,7 @@ std::map<std::string, bool> Swarm::Features() const {
       {"topic_changes", admin},
       {"transactions", has_transactions},
       {"two_replicas", replicas == 2},
+      {"undelete", undeletes},
       {"unsynced", acknowledges_unsynced},
       {"upgrade", upgrades},
   };

@@ -58,6 +58,8 @@ struct Swarm {
   bool balances = false;
   // Whether an operator changes settings of the cluster; see SettingsWorkload.
   bool changes_settings = false;
+  // Whether an operator deletes and undeletes topics with records; see UndeleteWorkload.
+  bool undeletes = false;
   // Whether an administrator creates and deletes other topics.
   bool admin = false;
   Duration between_admin_requests;

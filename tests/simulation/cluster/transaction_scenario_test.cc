@@ -256,12 +256,30 @@ TEST_P(MarkerScenario, ARepeatedMarkerSucceedsAndDoesNotEndTheNextTransaction) {
 TEST_P(TransactionScenario, TheRestCommitsIfATopicIsDeletedAndCreatedAgain) {
   ASSERT_EQ(Write("t", "stays"), v1::NONE);
   ASSERT_EQ(Write("u", "is deleted"), v1::NONE);
-  ASSERT_EQ(cluster_.DeleteTopic("u"), "");
+  ASSERT_EQ(cluster_.PurgeTopic("u"), "");
   ASSERT_EQ(cluster_.CreateTopic("u", 1, 3), "");
   End(true);
   EXPECT_THAT(Read("t"), ElementsAre("stays"));
   EXPECT_EQ(cluster_.EndOf("u", 0), Offset(0));
   EXPECT_EQ(Write("u", "the next transaction"), v1::NONE);
+}
+
+TEST_P(TransactionScenario, AnUndeletedTopicHasTheOutcomeOfTransactionsThatEndedMeanwhile) {
+  v1::UndeleteTopicRequest undelete;
+  undelete.set_name("u");
+  for (const bool commit : {false, true}) {
+    ASSERT_EQ(Write("u", commit ? "committed" : "aborted"), v1::NONE);
+    const int leader = cluster_.LeaderOf("u", 0);
+    ASSERT_EQ(cluster_.DeleteTopic("u"), "");
+    plane().Kill(leader);
+    End(commit);
+    plane().Start(leader);
+    ASSERT_EQ(cluster_.UndeleteTopic(undelete), "");
+    ASSERT_TRUE(cluster_.RunUntil(kTimeout, [&] { return cluster_.IsWhole("u") && IsStable("u"); }));
+    cluster_.RunFor(Duration::Seconds(1));
+  }
+  EXPECT_THAT(Read("u"), ElementsAre("committed"));
+  EXPECT_THAT(Read("u", /*read_committed=*/false), ElementsAre("aborted", "committed"));
 }
 
 TEST_P(TransactionScenario, APartitionThatHasLostAMarkerEndsTheTransactionItself) {

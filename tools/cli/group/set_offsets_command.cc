@@ -1,7 +1,7 @@
 #include "tools/cli/group/set_offsets_command.h"
 
 #include <algorithm>
-#include <map>
+#include <iostream>
 #include <memory>
 #include <optional>
 
@@ -11,6 +11,7 @@
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "tools/cli/base/option_checks.h"
+#include "tools/cli/group/offset_list.h"
 #include "tools/cli/session/admin_session.h"
 #include "tools/cli/session/data_session.h"
 #include "tools/cli/session/topic_error.h"
@@ -28,6 +29,8 @@ struct SetOffsetsArguments {
   std::string topic;
   std::vector<int32_t> partitions;
   std::string to;
+  // Empty unless `to` is a list of partitions with their offsets.
+  OffsetList list;
   int64_t timestamp = -1;
   bool dry_run = false;
   bool no_skip = false;
@@ -36,12 +39,13 @@ struct SetOffsetsArguments {
 ValueCheck Position() {
   return {[](const std::string& text) -> std::string {
             int64_t offset = 0;
-            if (text == kBeginning || text == kEnd) return "";
+            if (text == kBeginning || text == kEnd || ParseOffsetList(text)) return "";
             if (absl::SimpleAtoi(text, &offset) && offset >= 0) return "";
             return absl::StrCat("\"", text, "\" is not an offset; use a whole number from 0, \"",
-                                kBeginning, "\" or \"", kEnd, "\"");
+                                kBeginning, "\", \"", kEnd,
+                                "\", or partitions with their offsets, such as 0:120,1:87");
           },
-          "OFFSET|beginning|end"};
+          "OFFSET|beginning|end|LIST"};
 }
 
 v1::OffsetSpec SpecOf(const SetOffsetsArguments& arguments) {
@@ -53,7 +57,11 @@ v1::OffsetSpec SpecOf(const SetOffsetsArguments& arguments) {
 absl::StatusOr<Offset> TargetIn(const SetOffsetsArguments& arguments, PartitionIndex partition,
                                 const client::OffsetAnswer& answer) {
   int64_t offset = 0;
-  if (!absl::SimpleAtoi(arguments.to, &offset)) {
+  if (!arguments.list.empty()) {
+    offset = arguments.list.at(partition).value();
+    // A list restores earlier offsets, which retention may have passed.
+    if (Offset(offset) < answer.log_start) return Offset(offset);
+  } else if (!absl::SimpleAtoi(arguments.to, &offset)) {
     // If no record is that new, the group continues with the next record that arrives.
     return answer.offset < Offset(0) ? answer.high_watermark : answer.offset;
   }
@@ -70,16 +78,14 @@ absl::StatusOr<Offset> TargetIn(const SetOffsetsArguments& arguments, PartitionI
                    "partitions"));
 }
 
-using Targets = std::map<PartitionIndex, Offset>;
-
 // Also fills `log_starts` for the same partitions.
-absl::StatusOr<Targets> FindTargets(DataSession& session, const SetOffsetsArguments& arguments,
-                                    Targets& log_starts) {
+absl::StatusOr<OffsetList> FindTargets(DataSession& session, const SetOffsetsArguments& arguments,
+                                       OffsetList& log_starts) {
   session.MakeConsumer(client::ResetPolicy::kNone);
   ASSIGN_OR_RETURN(const auto partitions, session.Chosen(arguments.topic, arguments.partitions));
   ASSIGN_OR_RETURN(const auto answers, session.ListOffsets(arguments.topic, partitions,
                                                            SpecOf(arguments), arguments.timestamp));
-  Targets targets;
+  OffsetList targets;
   for (size_t i = 0; i < answers.size(); ++i) {
     ASSIGN_OR_RETURN(const auto target, TargetIn(arguments, partitions[i], answers[i]));
     targets[partitions[i]] = target;
@@ -90,7 +96,7 @@ absl::StatusOr<Targets> FindTargets(DataSession& session, const SetOffsetsArgume
 
 struct GroupNow {
   int members = 0;
-  std::map<PartitionIndex, int64_t> committed;
+  OffsetList committed;
 };
 
 // Returns an empty result if the group does not exist.
@@ -102,22 +108,22 @@ absl::StatusOr<GroupNow> FindGroup(AdminSession& session, const SetOffsetsArgume
   now.members = group->members_size();
   for (const v1::CommittedOffset& offset : group->offsets()) {
     if (offset.topic() != arguments.topic || !offset.has_offset()) continue;
-    now.committed[PartitionIndex(offset.partition())] = offset.offset();
+    now.committed[PartitionIndex(offset.partition())] = Offset(offset.offset());
   }
   return now;
 }
 
 // In a partition without a committed offset, the group may not have read any record.
-void KeepLowerOffsets(const GroupNow& group, const Targets& log_starts, Targets& targets) {
+void KeepLowerOffsets(const GroupNow& group, const OffsetList& log_starts, OffsetList& targets) {
   for (auto& [partition, target] : targets) {
     const auto committed = group.committed.find(partition);
-    target = std::min(target, committed == group.committed.end() ? log_starts.at(partition)
-                                                                 : Offset(committed->second));
+    target = std::min(
+        target, committed == group.committed.end() ? log_starts.at(partition) : committed->second);
   }
 }
 
 absl::Status Commit(AdminSession& session, const SetOffsetsArguments& arguments,
-                    const Targets& targets) {
+                    const OffsetList& targets) {
   std::vector<v1::OffsetCommit> offsets;
   for (const auto& [partition, target] : targets) {
     v1::OffsetCommit& offset = offsets.emplace_back();
@@ -134,7 +140,7 @@ absl::Status Commit(AdminSession& session, const SetOffsetsArguments& arguments,
 }
 
 void PrintNewOffsets(const Globals& globals, const SetOffsetsArguments& arguments,
-                     const GroupNow& group, const Targets& targets) {
+                     const GroupNow& group, const OffsetList& targets) {
   Json offsets = Json::Array();
   std::vector<std::vector<std::string>> rows;
   for (const auto& [partition, target] : targets) {
@@ -142,22 +148,33 @@ void PrintNewOffsets(const Globals& globals, const SetOffsetsArguments& argument
     const bool known = old != group.committed.end();
     offsets.Add({{"topic", arguments.topic},
                  {"partition", partition.value()},
-                 {"before", known ? Json(old->second) : Json(nullptr)},
+                 {"before", known ? Json(old->second.value()) : Json(nullptr)},
                  {"committed", target.value()}});
     rows.push_back({arguments.topic, std::to_string(partition.value()),
-                    known ? std::to_string(old->second) : "-", std::to_string(target.value())});
+                    known ? std::to_string(old->second.value()) : "-",
+                    std::to_string(target.value())});
+  }
+  Json undo = Json::Array();
+  std::string undo_text;
+  for (const std::string& command :
+       UndoCommands(arguments.group, arguments.topic, group.committed, targets)) {
+    if (arguments.dry_run) break;
+    undo.Add(command);
+    absl::StrAppend(&undo_text, "  ", command, "\n");
   }
   if (globals.json()) {
-    PrintJson({{"group", arguments.group}, {"dry_run", arguments.dry_run}, {"offsets", offsets}});
-  } else {
-    PrintTable({"TOPIC", "PARTITION", "BEFORE", arguments.dry_run ? "WOULD BE" : "COMMITTED"},
-               rows);
+    return PrintJson({{"group", arguments.group},
+                      {"dry_run", arguments.dry_run},
+                      {"offsets", offsets},
+                      {"undo", undo}});
   }
+  PrintTable({"TOPIC", "PARTITION", "BEFORE", arguments.dry_run ? "WOULD BE" : "COMMITTED"}, rows);
+  if (!undo_text.empty()) std::cerr << "To take this back, run:\n" << undo_text << std::flush;
 }
 
 int SetOffsets(const Globals& globals, const SetOffsetsArguments& arguments) {
-  absl::StatusOr<Targets> targets;
-  Targets log_starts;
+  absl::StatusOr<OffsetList> targets;
+  OffsetList log_starts;
   const int looked_up = WithDataSession(globals, [&](DataSession& session) -> int {
     targets = FindTargets(session, arguments, log_starts);
     return targets.ok() ? kDone : ReportTopicError(globals, arguments.topic, targets.status());
@@ -202,7 +219,8 @@ void AddSetOffsets(Command& offsets, const Globals& globals, Run& run) {
   Option* to = command
                    ->AddOption("--to", arguments->to,
                                "Offset at which the group continues in each partition, or the "
-                               "beginning or end of the log")
+                               "beginning or end of the log. A LIST such as 0:120,1:87 gives "
+                               "partitions their own offsets")
                    ->Check(Position());
   Option* timestamp = command
                           ->AddOption("--timestamp", arguments->timestamp,
@@ -230,6 +248,11 @@ void AddSetOffsets(Command& offsets, const Globals& globals, Run& run) {
       throw WrongUsage(
           "--timestamp is in the future; check the time zone. To skip all records, use --to end");
     }
+    arguments->list = ParseOffsetList(arguments->to).value_or(OffsetList());
+    if (!arguments->list.empty() && !arguments->partitions.empty())
+      throw WrongUsage("the list after --to names the partitions already; leave out --partition");
+    for (const auto& [partition, offset] : arguments->list)
+      arguments->partitions.push_back(partition.value());
     run = [&globals, arguments] { return SetOffsets(globals, *arguments); };
   });
 }

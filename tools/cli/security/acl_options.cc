@@ -14,6 +14,7 @@
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/metadata/acl.h"
+#include "tools/cli/base/shell_word.h"
 
 namespace conclave::tools {
 namespace {
@@ -140,15 +141,6 @@ absl::Status CheckSingleNames(const AclOptions& options) {
     }
   }
   return absl::OkStatus();
-}
-
-std::string ShellWord(const std::string& text) {
-  const auto is_plain = [](char c) {
-    return absl::ascii_isalnum(static_cast<unsigned char>(c)) ||
-           absl::string_view("._-:@/").find(c) != absl::string_view::npos;
-  };
-  if (std::ranges::all_of(text, is_plain)) return text;
-  return absl::StrCat("'", absl::StrReplaceAll(text, {{"'", R"('\'')"}}), "'");
 }
 
 }  // namespace

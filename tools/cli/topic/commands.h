@@ -8,11 +8,13 @@ namespace conclave::tools {
 // Adds the command group 'topic' to the program.
 void AddTopicCommands(Command& app, const Globals& globals, Run& run);
 
-// These functions add 'list', 'describe', 'alter', 'elect-leader' and 'reassign' to the group
-// `topic`.
+// These functions add 'list', 'describe', 'alter', 'delete', 'undelete', 'elect-leader' and
+// 'reassign' to the group `topic`.
 void AddTopicListCommand(Command& topic, const Globals& globals, Run& run);
 void AddTopicDescribeCommand(Command& topic, const Globals& globals, Run& run);
 void AddTopicAlterCommand(Command& topic, const Globals& globals, Run& run);
+void AddTopicDeleteCommand(Command& topic, const Globals& globals, Run& run);
+void AddTopicUndeleteCommand(Command& topic, const Globals& globals, Run& run);
 void AddElectLeaderCommand(Command& topic, const Globals& globals, Run& run);
 void AddReassignCommand(Command& topic, const Globals& globals, Run& run);
 

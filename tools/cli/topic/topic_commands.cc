@@ -160,32 +160,11 @@ int Create(const Globals& globals, const CreateArguments& arguments) {
   });
 }
 
-int Delete(const Globals& globals, const std::vector<std::string>& names) {
-  return WithSession(globals, [&](AdminSession& session) -> int {
-    v1::DeleteTopicsRequest request;
-    request.set_timeout_ms(globals.timeout_seconds * 1000);
-    for (const std::string& name : std::set(names.begin(), names.end())) request.add_names(name);
-    const auto response = session.Call(&client::AdminClient::DeleteTopics, std::move(request));
-    if (!response.ok()) return Report(response.status());
-    int exit_code = kDone;
-    Json topics = Json::Array();
-    for (const v1::DeleteTopicResult& topic : response->topics()) {
-      if (topic.error().code() != v1::NONE) {
-        exit_code = ReportTopicError(globals, topic.name(), StatusFromError(topic.error()));
-        continue;
-      }
-      topics.Add({{"name", topic.name()}, {"topic_id", IdText(topic.topic_id())}});
-      if (!globals.json()) std::cout << "deleted " << topic.name() << std::endl;
-    }
-    if (globals.json()) PrintJson({{"topics", topics}});
-    return exit_code;
-  });
-}
-
 }  // namespace
 
 void AddTopicCommands(Command& app, const Globals& globals, Run& run) {
-  Command* topic = app.AddGroup("topic", "Create, list, describe, change and delete topics");
+  Command* topic =
+      app.AddGroup("topic", "Create, list, describe, change, delete and undelete topics");
 
   auto arguments = std::make_shared<CreateArguments>();
   Command* create = topic->AddCommand("create", "Create topics");
@@ -218,16 +197,8 @@ void AddTopicCommands(Command& app, const Globals& globals, Run& run) {
   AddTopicDescribeCommand(*topic, globals, run);
   AddTopicAlterCommand(*topic, globals, run);
 
-  auto deleted = std::make_shared<std::vector<std::string>>();
-  Command* remove = topic->AddCommand("delete", "Delete topics and all their records");
-  remove->AddOption("name", *deleted, "Names of the topics")
-      ->Required()
-      ->Check(Utf8Text())
-      ->Suggest(Suggestion::kTopics);
-  remove->OnParsed([&globals, &run, deleted] {
-    run = [&globals, deleted] { return Delete(globals, *deleted); };
-  });
-
+  AddTopicDeleteCommand(*topic, globals, run);
+  AddTopicUndeleteCommand(*topic, globals, run);
   AddElectLeaderCommand(*topic, globals, run);
   AddReassignCommand(*topic, globals, run);
   AddDeleteRecords(*topic, globals, run);

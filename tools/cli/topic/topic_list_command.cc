@@ -1,10 +1,14 @@
 #include <iostream>
+#include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
 #include "common/base/error/error.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
+#include "tools/cli/base/size_text.h"
+#include "tools/cli/base/time_parser.h"
 #include "tools/cli/session/admin_session.h"
 #include "tools/cli/topic/commands.h"
 #include "tools/cli/topic/described_logs.h"
@@ -73,6 +77,53 @@ int ListTopics(const Globals& globals) {
   });
 }
 
+// Returns the size of one replica of each partition, by the id of the topic.
+std::map<std::string, uint64_t> SizesOfTopics(const client::BrokerAnswers& answers) {
+  std::map<std::string, uint64_t> sizes;
+  for (const auto& [id, answer] : answers) {
+    if (!answer.ok()) continue;
+    for (const v1::LogDescription& log : answer->logs()) {
+      if (log.leader()) sizes[log.topic_id()] += log.size_bytes();
+    }
+  }
+  return sizes;
+}
+
+int ListDeletedTopics(const Globals& globals) {
+  return WithSession(globals, [&](AdminSession& session) -> int {
+    const auto response =
+        session.Call(&client::AdminClient::ListDeletedTopics, v1::ListDeletedTopicsRequest());
+    if (!response.ok()) return Report(response.status());
+    const auto sizes = SizesOfTopics(DescribeLogs(session));
+    Json topics = Json::Array();
+    std::vector<std::vector<std::string>> rows;
+    std::string losses;
+    for (const v1::DeletedTopic& topic : response->topics()) {
+      const auto size = sizes.find(topic.topic_id());
+      const bool has_size = size != sizes.end();
+      topics.Add({{"name", topic.name()},
+                  {"topic_id", IdText(topic.topic_id())},
+                  {"partitions", topic.partitions()},
+                  {"size_bytes", has_size ? Json(size->second) : Json(nullptr)},
+                  {"deleted_unix_ms", topic.deleted_unix_ms()},
+                  {"purge_unix_ms", topic.purge_unix_ms()},
+                  {"possible_loss", topic.possible_loss()}});
+      rows.push_back({topic.name(), std::to_string(topic.partitions()),
+                      has_size ? SizeText(size->second) : "-", IsoTimeText(topic.deleted_unix_ms()),
+                      IsoTimeText(topic.purge_unix_ms()), IdText(topic.topic_id())});
+      if (!topic.possible_loss().empty())
+        losses += "conclave: warning: " + topic.name() + ": " + topic.possible_loss() + "\n";
+    }
+    if (globals.json()) {
+      PrintJson({{"topics", topics}});
+    } else {
+      PrintTable({"TOPIC", "PARTITIONS", "SIZE", "DELETED", "KEPT UNTIL", "TOPIC ID"}, rows);
+      std::cerr << losses << std::flush;
+    }
+    return kDone;
+  });
+}
+
 }  // namespace
 
 void AddTopicListCommand(Command& topic, const Globals& globals, Run& run) {
@@ -83,7 +134,13 @@ void AddTopicListCommand(Command& topic, const Globals& globals, Run& run) {
       "RECORDS: the high watermarks minus the log start offsets.\n"
       "'<=' means that the topic is compacted, and may have fewer records.\n"
       "'>=' means that some leaders did not answer.");
-  list->OnParsed([&globals, &run] { run = [&globals] { return ListTopics(globals); }; });
+  auto lists_deleted = std::make_shared<bool>(false);
+  list->AddFlag("--deleted", *lists_deleted, "List the deleted topics that can still be undeleted");
+  list->OnParsed([&globals, &run, lists_deleted] {
+    run = [&globals, lists_deleted] {
+      return *lists_deleted ? ListDeletedTopics(globals) : ListTopics(globals);
+    };
+  });
 }
 
 }  // namespace conclave::tools

@@ -135,6 +135,8 @@ const std::map<std::string, ApiMethod>& ApiMethods() {
       {"CreatePartitions", From(kChange, &AdminClient::CreatePartitions)},
       {"AlterConfigs", From(kChange, &AdminClient::AlterConfigs)},
       {"DeleteTopics", From(kChange, &AdminClient::DeleteTopics)},
+      {"ListDeletedTopics", From(kRead, &AdminClient::ListDeletedTopics)},
+      {"UndeleteTopic", From(kChange, &AdminClient::UndeleteTopic)},
 
       {"ListOffsets", From(kRead, &ListOffsets)},
       {"ReadRecords", {false, &ReadRecordsAsJson}},

@@ -1,5 +1,5 @@
-#ifndef CONCLAVE_COMMON_DATA_METADATA_DELETED_TOPICS_H_
-#define CONCLAVE_COMMON_DATA_METADATA_DELETED_TOPICS_H_
+#ifndef CONCLAVE_COMMON_DATA_METADATA_PURGED_TOPICS_H_
+#define CONCLAVE_COMMON_DATA_METADATA_PURGED_TOPICS_H_
 
 #include <cstddef>
 #include <deque>
@@ -10,17 +10,17 @@
 
 namespace conclave {
 
-// The ids of the topics that were deleted last. Controllers use them to recognize late retries of
-// requests that created or deleted a topic. Brokers use them to decide which logs and committed
+// The ids of the topics that were purged last. Controllers use them to recognize late retries of
+// requests that created or purged a topic. Brokers use them to decide which logs and committed
 // offsets they may delete. When the list is full, the oldest id is forgotten. This is safe, because
 // retries end with the deadline of the request, and brokers never delete logs of unknown topics.
 // The class is a value type; copying takes time in proportion to the number of ids.
-class DeletedTopics {
+class PurgedTopics {
  public:
   static constexpr size_t kMaxRemembered = 10'000;
 
   bool Contains(TopicId id) const { return ids_.contains(id); }
-  // Returns the ids in the order of their deletion, the oldest first.
+  // Returns the ids in the order in which the topics were purged.
   const std::deque<TopicId>& in_order() const { return order_; }
 
   // Adds an id that is not in the list yet. Returns the id that was forgotten to make room, if any.
@@ -43,7 +43,7 @@ class DeletedTopics {
     order_.push_front(*forgotten);
   }
 
-  friend bool operator==(const DeletedTopics& a, const DeletedTopics& b) {
+  friend bool operator==(const PurgedTopics& a, const PurgedTopics& b) {
     return a.order_ == b.order_;
   }
 
@@ -54,4 +54,4 @@ class DeletedTopics {
 
 }  // namespace conclave
 
-#endif  // CONCLAVE_COMMON_DATA_METADATA_DELETED_TOPICS_H_
+#endif  // CONCLAVE_COMMON_DATA_METADATA_PURGED_TOPICS_H_

@@ -1,0 +1,120 @@
+#include "controller/core/topics/topic_undeletion.h"
+
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/config/topic_config.h"
+#include "common/data/metadata/topic_name.h"
+#include "controller/core/base/batch_builder.h"
+#include "controller/core/base/deleted_topics.h"
+#include "controller/core/leadership/leadership_plan.h"
+#include "controller/core/topics/creation_limits.h"
+
+namespace conclave::controller {
+namespace {
+
+absl::Status NothingToUndelete(const MetadataImage& image, const std::string& name) {
+  const char* const why =
+      image.feature_level() < kUndeleteLevel
+          ? "The cluster keeps deleted topics only after 'conclave cluster upgrade'"
+          : "It was never deleted, or it has been purged. 'conclave topic list --deleted' shows "
+            "the topics that can be undeleted";
+  return MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION,
+                   absl::StrCat("there is no deleted topic ", name, ". ", why));
+}
+
+// Returns a topic that is not deleted if the same request has undeleted it already.
+absl::StatusOr<const Topic*> FindTopicToUndelete(const MetadataImage& image,
+                                                 const v1::UndeleteTopicRequest& request,
+                                                 const std::string& new_name) {
+  const std::string& name = request.name();
+  if (!request.topic_id().empty()) {
+    const Topic* topic =
+        image.FindTopic(TopicId::FromBytes(request.topic_id()).value_or(TopicId()));
+    if (topic != nullptr &&
+        (topic->deletion ? topic->deletion->name == name : topic->name == new_name))
+      return topic;
+    return NothingToUndelete(image, name + " with this id");
+  }
+  const std::vector<TopicId> ids = DeletedTopicsByName(image)[name];
+  if (ids.empty()) return NothingToUndelete(image, name);
+  if (ids.size() == 1) return image.FindTopic(ids.front());
+  return MakeError(
+      v1::INVALID_REQUEST,
+      absl::StrCat(ids.size(), " deleted topics had the name ", name,
+                   ". Choose one with --id; 'conclave topic list --deleted' shows their ids"));
+}
+
+absl::Status CheckNameIsFree(const MetadataImage& image, const std::string& name) {
+  if (IsReservedTopicName(name)) {
+    return MakeError(
+        v1::INVALID_TOPIC,
+        absl::StrCat(
+            "topic name ", name,
+            " is reserved for one of the cluster's own topics; choose another name with --as"));
+  }
+  const Topic* other = image.FindColliding(name);
+  if (other == nullptr) return absl::OkStatus();
+  return MakeError(
+      v1::TOPIC_ALREADY_EXISTS,
+      absl::StrCat("the name ", name, " is not free, because another topic has the name ",
+                   other->name, " now. Choose a free name with --as NEW"));
+}
+
+absl::Status CheckClusterHasRoom(const MetadataImage& image, const Topic& topic) {
+  if (image.visible_partition_count() + topic.partitions.size() <= kMaxPartitionsPerCluster)
+    return absl::OkStatus();
+  return MakeError(v1::INVALID_PARTITIONS,
+                   absl::StrCat("the cluster has ", image.visible_partition_count(),
+                                " partitions; the limit is ", kMaxPartitionsPerCluster,
+                                ". Delete other topics first"));
+}
+
+absl::Status LossNotAllowed(const std::string& name, const std::string& loss) {
+  return WithCause(
+      MakeError(v1::POLICY_VIOLATION,
+                absl::StrCat("topic ", name, " was not undeleted: ", loss,
+                             ". Bring the missing brokers or disks back, and try again. To "
+                             "undelete the topic as it is, add --allow-loss")),
+      v1::Error::LOSS_NOT_ALLOWED);
+}
+
+}  // namespace
+
+absl::StatusOr<Change<v1::UndeleteTopicResponse>> UndeleteTopic(
+    const MetadataImage& image, const ReplicaReports& reports,
+    const v1::UndeleteTopicRequest& request, Now now) {
+  const std::string& name = request.new_name().empty() ? request.name() : request.new_name();
+  RETURN_IF_ERROR(CheckTopicName(request.name()));
+  RETURN_IF_ERROR(CheckTopicName(name));
+  ASSIGN_OR_RETURN(const Topic* const topic, FindTopicToUndelete(image, request, name));
+  Change<v1::UndeleteTopicResponse> change;
+  change.response.set_name(name);
+  change.response.set_topic_id(topic->id.ToBytes());
+  change.response.set_partitions(static_cast<int32_t>(topic->partitions.size()));
+  change.response.set_possible_loss(DescribePossibleLoss(*topic));
+  if (!topic->deletion) return change;
+  RETURN_IF_ERROR(CheckNameIsFree(image, name));
+  RETURN_IF_ERROR(CheckClusterHasRoom(image, *topic));
+  if (!request.allow_loss() && !change.response.possible_loss().empty())
+    return LossNotAllowed(request.name(), change.response.possible_loss());
+
+  BatchBuilder builder(now.wall);
+  v1::MetadataRecord record;
+  record.mutable_topic_change()->set_topic_id(topic->id.ToBytes());
+  record.mutable_topic_change()->set_name(name);
+  builder.Add(std::move(record));
+  // The elections that may lose records have waited. Those that compare the logs follow with the
+  // next heartbeats.
+  LeadershipPlan plan(image, reports);
+  if (IsUncleanElectionEnabled(topic->configs)) plan.AllowUncleanElection(topic->id);
+  plan.AddRecords(builder);
+  change.batches = builder.Take();
+  return change;
+}
+
+}  // namespace conclave::controller

@@ -1,0 +1,27 @@
+#ifndef CONCLAVE_TOOLS_CLI_GROUP_OFFSET_LIST_H_
+#define CONCLAVE_TOOLS_CLI_GROUP_OFFSET_LIST_H_
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "common/base/types/ids.h"
+
+namespace conclave::tools {
+
+using OffsetList = std::map<PartitionIndex, Offset>;
+
+// Parses a text such as "0:120,1:87". Returns nullopt for any other form, for a negative number,
+// and for a partition that occurs twice.
+std::optional<OffsetList> ParseOffsetList(std::string_view text);
+
+// Returns the commands that take back a change of the `changed` partitions. `before` has the
+// offsets that the group had committed for the topic.
+std::vector<std::string> UndoCommands(const std::string& group, const std::string& topic,
+                                      const OffsetList& before, const OffsetList& changed);
+
+}  // namespace conclave::tools
+
+#endif  // CONCLAVE_TOOLS_CLI_GROUP_OFFSET_LIST_H_
