@@ -388,6 +388,15 @@ class ViewsTest(BrowserTest):
         self.page.expect_row("orders", "600")
         self.assertNotIn("fresh", self.cluster.topics())
 
+        self.page.click("Undelete fresh")
+        self.page.fill("Name", "restored")
+        self.page.confirm("Undelete topic")
+        self.page.expect_row("restored", "3", "retention.ms = 1 h")
+        self.cluster.must("topic", "delete", "restored")
+        self.page.click("Purge restored")
+        self.page.confirm("Purge topic")
+        self.assertNotIn("restored", self.cluster.must("topic", "list", "--deleted"))
+
     def test_a_change_never_hits_a_later_topic_with_the_same_name(self):
         api = Api(self.console.url)
         self.cluster.must("topic", "create", "reborn")

@@ -198,6 +198,8 @@ absl::Status DataDirectory::AddFound(const std::string& name) {
     identity = RestoreIdentity(directory, parsed->first, parsed->second, identity.status());
   }
   if (!identity.ok()) return MoveToStray(name, Describe(identity.status()));
+  // An operator may have copied the log from a directory that stores the topic under another name.
+  if (list_.FindTopic(parsed->first) == identity->topic_id) identity->topic = parsed->first;
   if (log::PartitionDirectoryName(identity->topic, identity->partition) != name) {
     return MoveToStray(
         name,

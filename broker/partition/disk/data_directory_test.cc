@@ -1,5 +1,6 @@
 #include "broker/partition/disk/data_directory.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <memory>
@@ -47,6 +48,17 @@ class DataDirectoryTest : public testing::Test {
 
   SimFileSystem fs_;
 };
+
+TEST_F(DataDirectoryTest, AcceptsACopyOfALogThatHadAnotherNameUnlessItHasTheLogTwice) {
+  ASSERT_EQ(Create(*Open(), Identity(0)).value(), "data/t-0");
+  const log::PartitionIdentity elsewhere{"t~id", kTopic, PartitionIndex(0)};
+  ASSERT_TRUE(log::ReplacePartitionFile(fs_, "data/t-0", elsewhere).ok());
+  EXPECT_EQ(Open()->found().at(0).identity, Identity(0));
+  ASSERT_TRUE(fs_.CreateDirectory("data/t~id-0").ok());
+  ASSERT_TRUE(log::ReplacePartitionFile(fs_, "data/t~id-0", elsewhere).ok());
+  EXPECT_THAT(Describe(DataDirectory::Open(fs_, "data").status()),
+              testing::HasSubstr("same partition"));
+}
 
 TEST_F(DataDirectoryTest, FindsThePartitionsThatItHasCreated) {
   {

@@ -63,7 +63,8 @@ class Admin(Client):
 
     @blocking
     def delete_topic(self, name: str) -> Step[None]:
-        """Deletes a topic with all its records."""
+        """Deletes a topic with all its records. `conclave topic undelete` can bring it back for an
+        hour by default."""
         return self._call(AdminCore.delete_topic, arguments.topic(name))
 
     @blocking

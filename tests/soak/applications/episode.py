@@ -39,8 +39,10 @@ class Episode:
                 application.request_stop()
         if self.has_failed:
             return
+        # Deleted topics would stay for longer than the soak lasts, and look like a leak.
+        purge = ["--purge"] if self.soak.cluster.has_undelete() else []
         for topic in self.topics:
-            self.soak.repeat("topic", "delete", topic.name, done_if="UNKNOWN_TOPIC")
+            self.soak.repeat("topic", "delete", topic.name, *purge, done_if="UNKNOWN_TOPIC")
         for arguments in (acls, more_acls):
             self.soak.repeat("acl", "remove", *arguments, done_if="no ACL")
         self.soak.repeat("user", "remove", self.name, done_if="NOT_FOUND")

@@ -56,6 +56,9 @@ class Topic:
         self.episode.stop([it for it in applications if "output" in it.options and it is not self._ticker])
         self.await_groups()
         self.episode.stop(applications)
+        return self.read_all()
+
+    def read_all(self):
         lines = self._soak.repeat("consume", self.name, "--from-beginning", "--exit-at-end", "--format", "json")
         return [Record(*map(json.loads(line).get, Record._fields)) for line in lines.splitlines()]
 

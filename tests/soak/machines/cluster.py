@@ -96,6 +96,10 @@ class Cluster:
     def _local(self, *arguments):
         return json.loads(run(self.programs / "conclave", *arguments, "--output", "json"))
 
+    def has_undelete(self):
+        """Versions before 0.3.0 lack the command."""
+        return "undelete" in self.command("topic", "--help")
+
     def _install(self, node, settings):
         self._local("cert", "node", node.directory / "tls", "--authority", self._authority,
                     "--role", node.role, "--node-id", node.id, "--host", node.host.name)

@@ -161,6 +161,12 @@ void TopicPlanner::Delete(const v1::TopicDescription& topic) {
   change.details = {"All its records are deleted."};
   // A description with an error has no id.
   change.error = StatusFromError(topic.error());
+  for (const v1::ConfigEntry& entry : topic.configs()) {
+    if (entry.key() != kDeletionProtection || entry.value() != "true") continue;
+    change.error =
+        MakeError(v1::POLICY_VIOLATION,
+                  "the topic is protected against deletion. First set deletion.protection=false");
+  }
   v1::DeleteTopicsRequest request;
   request.add_names(topic.name());
   request.add_topic_ids(topic.topic_id());

@@ -42,7 +42,7 @@ std::vector<std::string> UndoCommands(const std::string& group, const std::strin
   const auto command = [&](const char* verb, const std::string& options) {
     // A name that begins with a dash would be taken for an option.
     const bool has_dash = group.starts_with('-') || topic.starts_with('-');
-    return absl::StrCat("conclave group offsets ", verb,
+    return absl::StrCat("conclave offsets ", verb,
                         has_dash ? options + " -- " + names : " " + names + options);
   };
   std::vector<std::string> commands;

@@ -16,8 +16,8 @@ TEST(OffsetListTest, ParsesPairsOfPartitionAndOffset) {
 TEST(OffsetListTest, TheUndoRestoresOldOffsetsAndDeletesNewOnes) {
   EXPECT_THAT(UndoCommands("my group", "t", *ParseOffsetList("0:5,1:6,2:9,7:1"),
                            *ParseOffsetList("0:9,1:9,2:9,3:9")),
-              testing::ElementsAre("conclave group offsets set 'my group' t --to 0:5,1:6",
-                                   "conclave group offsets delete 'my group' t --partition 3"));
+              testing::ElementsAre("conclave offsets set 'my group' t --to 0:5,1:6",
+                                   "conclave offsets delete 'my group' t --partition 3"));
 }
 
 TEST(OffsetListTest, UnchangedOffsetsNeedNoUndo) {

@@ -3,13 +3,13 @@ import { toApiError } from "../data/api";
 import { placement } from "../data/cluster";
 import type { GroupDetails } from "../data/messages";
 import { Reading, useSource } from "../data/source";
-import { bind, Check, Field, Loaded, Notice } from "../parts/basics";
+import { bind, Check, CommandLine, Field, Loaded, Notice } from "../parts/basics";
 import { Dialog } from "../parts/dialog";
 import { PartitionOptions } from "../records/query_form";
 import { visible } from "../text/bytes";
 import { command } from "../text/command";
 import { number } from "../text/format";
-import { commitPlan, NewOffset, PartitionName, planReset, Target, withoutSkips } from "./reset_plan";
+import { commitPlan, NewOffset, PartitionName, planReset, Target, undoCommands, withoutSkips } from "./reset_plan";
 import { ResetPreview } from "./reset_preview";
 import { useTarget } from "./reset_target";
 
@@ -77,6 +77,7 @@ export function ResetDialog({ group, close }: { group: GroupDetails; close: () =
   const commands = scope.topics.map((topic) =>
     command("offsets set", [name, topic], { ...options, partition: scope.partition, "no-skip": neverSkips }),
   );
+  const undo = undoCommands(name, plan.data ?? [], group.partitions);
   return (
     <Dialog
       title={`Reset the offsets of ${visible(name)}`}
@@ -107,6 +108,12 @@ export function ResetDialog({ group, close }: { group: GroupDetails; close: () =
         <Loaded reading={plan}>{(data) => <ResetPreview plan={data} group={group} />}</Loaded>
       ) : (
         <p className="muted">Enter an offset or a time in the past to see the preview.</p>
+      )}
+      {undo.length > 0 && (
+        <details>
+          <summary>How to take this back</summary>
+          <CommandLine text={undo.join("\n")} />
+        </details>
       )}
     </Dialog>
   );

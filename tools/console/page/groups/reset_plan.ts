@@ -1,6 +1,7 @@
 // Finds the new offsets of a group. The dialog shows them, and then commits exactly these.
 import { ApiError, call, checkItems, hasFailed } from "../data/api";
 import type { ItemError, OffsetResult, PartitionLag } from "../data/messages";
+import { command } from "../text/command";
 import { counted, sentence } from "../text/format";
 
 export type Target = { kind: "beginning" | "end" } | { kind: "time"; ms: number } | { kind: "offset"; offset: number };
@@ -30,6 +31,21 @@ export function withoutSkips(plan: NewOffset[], partitions: PartitionLag[]) {
     ...row,
     offset: Math.min(row.offset, Number(committed.get(`${row.topic}/${row.partition}`) ?? row.logStart)),
   }));
+}
+
+/** Returns the commands that restore the offsets which a plan changes, like `conclave offsets set` prints them. */
+export function undoCommands(group: string, plan: NewOffset[], partitions: PartitionLag[]) {
+  const committed = new Map(partitions.map((row) => [`${row.topic}/${row.partition}`, Number(row.committed ?? -1)]));
+  const before = (row: NewOffset) => committed.get(`${row.topic}/${row.partition}`) ?? -1;
+  return [...new Set(plan.map((row) => row.topic))].flatMap((topic) => {
+    const changed = plan.filter((row) => row.topic === topic && before(row) !== row.offset);
+    const to = changed.filter((row) => before(row) >= 0).map((row) => `${row.partition}:${before(row)}`);
+    const partition = changed.filter((row) => before(row) < 0).map((row) => row.partition);
+    return [
+      ...(to.length > 0 ? [command("offsets set", [group, topic], { to: to.join() })] : []),
+      ...(partition.length > 0 ? [command("offsets delete", [group, topic], { partition })] : []),
+    ];
+  });
 }
 
 export async function planReset(partitions: PartitionName[], target: Target, signal: AbortSignal) {

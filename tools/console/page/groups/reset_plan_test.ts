@@ -1,6 +1,6 @@
 import assert from "assert";
 import test from "node:test";
-import { newOffsetOf, withoutSkips } from "./reset_plan";
+import { newOffsetOf, undoCommands, withoutSkips } from "./reset_plan";
 
 const answer = (offset: string) => ({ topic: "t", partition: 0, offset, logStartOffset: "10", highWatermark: "50" });
 
@@ -28,4 +28,17 @@ test("a partition keeps a lower offset, and one without an offset starts at its 
     withoutSkips(plan, partitions).map((row) => row.offset),
     [0, 30, 10],
   );
+});
+
+test("the undo restores the old offsets and deletes the new ones", () => {
+  const plan = [0, 1, 2].map((partition) => ({ topic: "t", partition, offset: 30, logStart: 0 }));
+  const partitions = [
+    { topic: "t", partition: 0, committed: "0" },
+    { topic: "t", partition: 1, committed: "30" },
+    { topic: "t", partition: 2 },
+  ];
+  assert.deepEqual(undoCommands("g", plan, partitions), [
+    "conclave offsets set g t --to 0:0",
+    "conclave offsets delete g t --partition 2",
+  ]);
 });

@@ -5,7 +5,7 @@ import { bind, Check, Field, Notice } from "../parts/basics";
 import { Dialog } from "../parts/dialog";
 import { navigate } from "../parts/router";
 import { command } from "../text/command";
-import { counted, sentence } from "../text/format";
+import { counted, duration, sentence } from "../text/format";
 import { fromSettingInput, settingText, toSettingInput } from "./setting_text";
 
 type Close = { close: () => void };
@@ -72,16 +72,23 @@ export function CreateTopicDialog({ close }: Close) {
   );
 }
 
+/** Returns the message for the user. */
+export async function deleteTopic({ name, topicId }: { name: string; topicId: string }, purge: boolean) {
+  type Result = { error?: ItemError; undeletableForMs?: string; whyPurged?: string };
+  const [result] = (await call<{ topics: Result[] }>("DeleteTopics", { names: [name], topicIds: [topicId], purge })).topics;
+  checkItems([result.error]);
+  const keptMs = Number(result.undeletableForMs ?? 0);
+  if (keptMs > 0) return `The topic ${name} was deleted. You can undelete it for ${duration(keptMs)}.`;
+  return `The topic ${name} was purged${result.whyPurged ? `, because ${result.whyPurged}` : ""}.`;
+}
+
 export function DeleteTopicDialog({ topic, close }: { topic: Topic } & Close) {
   const [typed, setTyped] = useState("");
+  const [purge, setPurge] = useState(false);
   async function submit() {
-    checkItems(
-      (await call<TopicResults>("DeleteTopics", { names: [topic.name], topicIds: [topic.topicId] })).topics.map(
-        (result) => result.error,
-      ),
-    );
+    const message = await deleteTopic(topic, purge);
     navigate("/topics");
-    return `The topic ${topic.name} was deleted.`;
+    return message;
   }
   return (
     <Dialog
@@ -91,11 +98,17 @@ export function DeleteTopicDialog({ topic, close }: { topic: Topic } & Close) {
       isDisabled={typed !== topic.name}
       close={close}
       submit={submit}
-      command={command("topic delete", [topic.name])}
+      command={command("topic delete", [topic.name], { purge })}
     >
       <Notice tone="warning">
-        This deletes all records in {counted(topic.partitions.length, "partition")}. You cannot undo it.
+        This deletes all records in {counted(topic.partitions.length, "partition")}.{" "}
+        {purge
+          ? "You cannot undo it."
+          : "By default, you can undelete the topic for an hour, unless a disk needs the room earlier."}
       </Notice>
+      <Check checked={purge} set={setPurge}>
+        Purge the records for good
+      </Check>
       <Field label="Type the name of the topic to confirm">
         <input className="form-control" {...bind(typed, setTyped)} />
       </Field>

@@ -9,6 +9,7 @@ import { Column, numberColumn, PagedTable, useFilter, usePages } from "../parts/
 import { View } from "../parts/view";
 import { command } from "../text/command";
 import { byteRate, number, perSecond, size } from "../text/format";
+import { DeletedTopicsCard } from "./deleted_topics";
 import { recordCountText, settingText } from "./setting_text";
 import { CreateTopicDialog } from "./topic_dialogs";
 import { HealthBadge, problemsOf } from "./topic_health";
@@ -102,6 +103,7 @@ export function TopicsView() {
           }}
         </Loaded>
       </Card>
+      <DeletedTopicsCard matches={matches} />
     </View>
   );
 }
