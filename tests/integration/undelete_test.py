@@ -36,7 +36,7 @@ class UndeleteTest(unittest.TestCase):
         return self.cluster.must("consume", topic, "--from-beginning", "--exit-at-end", *options).split()
 
     def offsets(self, group):
-        return {(it["topic"], it["partition"]): it["committed"] for it in self.ask("group", "describe", group)["partitions"]
+        return {(it["topic"], it["partition"]): it["committed"] for it in self.ask("group", "describe", group)["offsets"]
                 if it["committed"] is not None}
 
     def deleted(self, name):
