@@ -37,8 +37,8 @@ struct CoordinatorConfig {
   // The session timeout of polling members, which cannot choose one (Kafka:
   // group.consumer.session.timeout.ms).
   Duration polling_session_timeout = Duration::Seconds(45);
-  // Returns the timeout that a group has instead (Kafka: consumer.session.timeout.ms). May be
-  // empty.
+  // Returns the session timeout from the group's own settings (consumer.session.timeout.ms), if it
+  // has one. The function may be empty.
   std::function<std::optional<Duration>(const std::string&)> session_timeout_of_group = nullptr;
   // The heartbeat interval of a polling member that waits for partitions.
   Duration polling_interval_in_rebalance = Duration::Milliseconds(200);

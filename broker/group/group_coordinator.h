@@ -103,7 +103,7 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
   // --- GroupRuntime ---
 
   const CoordinatorConfig& config() const override { return config_; }
-  // `self` and the limits for waiting requests do not change.
+  // Applies new settings. It ignores changes of `self` and of the limits for waiting requests.
   void SetConfig(const CoordinatorConfig& config) { config_ = config; }
   const TopicView& topics() const override { return topics_; }
   const GroupImage& committed() const override { return CoordinatorRuntime::committed(); }

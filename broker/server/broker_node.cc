@@ -458,7 +458,7 @@ void BrokerNode::UpdateBrokerEpoch() {
     gate_->policy().Publish(image().security());
     gate_->policy().SetOutdated(absl::OkStatus());
   }
-  // No partition may get its role under the settings of the file alone.
+  // The settings from the metadata must be in effect before any partition gets its role.
   FollowSettings();
   shards_.SetBrokerEpoch(*session_->epoch());
   // This heartbeat contains the new metadata index, so the controller can unfence the broker.

@@ -74,7 +74,7 @@ class AdminClient {
   void DescribeTopicsWithOffsets(v1::DescribeTopicsRequest request,
                                  Done<v1::DescribeTopicsResponse> done);
   void AlterConfigs(v1::AlterConfigsRequest request, Done<v1::AlterConfigsResponse> done);
-  // These four read and change the settings of the cluster, of brokers and of groups.
+  // These four functions read and change the settings of the cluster, of brokers and of groups.
   void DescribeSettings(v1::DescribeSettingsRequest request,
                         Done<v1::DescribeSettingsResponse> done);
   void AlterBrokerConfigs(v1::AlterConfigsRequest request, Done<v1::AlterConfigsResponse> done);

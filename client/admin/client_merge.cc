@@ -71,7 +71,7 @@ absl::StatusOr<v1::ListClientsResponse> MergeClients(const ClientsByBroker& answ
       *failure.mutable_error() = ErrorFromStatus(answer.status());
       continue;
     }
-    // The brokers have mostly omitted the same clients.
+    // The brokers omit mostly the same clients, so a sum would count them several times.
     merged.set_omitted_clients(std::max(merged.omitted_clients(), answer->omitted_clients()));
     for (const v1::ClientDescription& client : answer->clients()) {
       const auto [sum, is_new] =

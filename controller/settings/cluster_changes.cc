@@ -55,7 +55,8 @@ absl::Status CheckTarget(const MetadataImage& image, const v1::AlterConfigsReque
 void PlanForDefaults(const MetadataImage& image, const ConfigMap& defaults, LeadershipPlan& plan,
                      v1::AlterConfigsResponse& response) {
   if (defaults == TopicDefaultsOf(image.ClusterConfigs())) return;
-  // Most topics have the same settings, and a comparison takes long.
+  // This caches the result of each comparison, because that is slow and most topics have the same
+  // settings.
   std::map<ConfigMap, std::string> effects;
   std::map<std::string, const std::string*> deletions;
   for (const auto& [id, topic] : image.topics()) {

@@ -117,6 +117,29 @@ TEST_F(ClusterChangesTest, ATopicThatFallsBackToAShorterDefaultNeedsAConsent) {
   EXPECT_EQ(CauseOf(core.AlterConfigs(request, now).status()), v1::Error::DELETION_NOT_ALLOWED);
 }
 
+TEST_F(ClusterChangesTest, ANewMinimumIsInTheLastBatchOfItsChange) {
+  for (const char* name : {"a", "b", "c", "d"})
+    Create(name, std::vector<std::vector<int>>(10'000, {1, 2}));
+  Kill(2);
+  v1::AlterConfigsRequest request;
+  (*request.mutable_set())["min.insync.replicas"] = "1";
+  (*request.mutable_set())["log.level"] = "debug";
+  const Batches batches =
+      AlterBrokerConfigs(core.speculative(), core.reports(), request, now).value().batches;
+  ASSERT_GT(batches.size(), 1u);
+  Append({batches.begin(), batches.end() - 1});
+  EXPECT_TRUE(core.speculative().ClusterConfigs().empty());
+  Append({batches.back()});
+  EXPECT_EQ(core.speculative().ClusterConfigs().size(), 2u);
+  EXPECT_EQ(CheckImage(core.speculative()), absl::OkStatus());
+}
+
+TEST_F(ClusterChangesTest, TheErrorNamesTheFirstWrongKeyInAlphabeticalOrder) {
+  ConfigMap changes;
+  for (char letter = 'a'; letter <= 'z'; ++letter) changes[std::string("wrong.") + letter] = "1";
+  EXPECT_THAT(Describe(Alter(changes).status()), testing::HasSubstr("wrong.a"));
+}
+
 TEST_F(ClusterChangesTest, AShorterRetentionOfOffsetsNeedsAConsent) {
   CreateWithDefaults("__consumer_offsets", Requester::kCluster);
   EXPECT_EQ(CodeOf({{"offsets.retention.minutes", "30d"}}), v1::NONE);

@@ -95,7 +95,7 @@ v1::SettingDescription DescribeSetting(const SettingDefinition& definition, v1::
   if (of_cluster.origin == v1::CONFIG_ORIGIN_CLUSTER) setting.set_cluster_value(*of_cluster.value);
   for (const DescribedNode& node : nodes) {
     const OriginatedValue in_effect = ValuesOf(definition, node.sources).front();
-    // The file of a silent node may have another value.
+    // A node that has not answered may have another value in its file.
     if (!AppliesTo(scope, node) ||
         (!node.has_answered && in_effect.origin == v1::CONFIG_ORIGIN_DEFAULT))
       continue;

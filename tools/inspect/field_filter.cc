@@ -79,7 +79,7 @@ class FieldFinder : public nlohmann::json::json_sax_t {
   const std::optional<std::string>& value_;
   // The part of the path below the current value. Nullopt if that value is not on the path.
   std::optional<std::string_view> rest_;
-  // The same for each open object that is on the path.
+  // The rest of the path for each open object that is on the path.
   std::vector<std::string_view> rests_;
   // The number of open objects that are not on the path.
   size_t ignored_objects_ = 0;

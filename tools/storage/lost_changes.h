@@ -17,7 +17,8 @@ namespace conclave::tools {
 std::string CommandsToKeepRecords(const MetadataImage& stored,
                                   const v1::DescribeTopicsResponse& topics);
 
-// Does the same for the cluster's defaults for topics, and for the retention of committed offsets.
+// Returns such commands for the cluster's defaults for topics, and for the retention of committed
+// offsets.
 std::string CommandsToKeepDefaults(const MetadataImage& stored, BrokerId broker,
                                    const v1::DescribeSettingsResponse& settings);
 

@@ -46,7 +46,7 @@ absl::Status CheckDistinctKeys(const std::vector<Config>& configs) {
   return absl::OkStatus();
 }
 
-// One resource of a request of either API.
+// One resource of an AlterConfigs or IncrementalAlterConfigs request.
 struct Alteration {
   struct Operation {
     std::string key;
@@ -56,7 +56,7 @@ struct Alteration {
 
   int8_t type = 0;
   std::vector<Operation> operations;
-  // It has the name and the options, but no changes yet.
+  // The native request. It has the name and the options, but no changes yet.
   v1::AlterConfigsRequest native;
 };
 
@@ -76,7 +76,8 @@ Alteration AlterationOf(const Resource& resource, bool validate_only) {
   return alteration;
 }
 
-// `current` has the values of the lists. As in Kafka, deleting an unknown setting is no error.
+// `current` has the present values of settings that are lists, for the operations that append or
+// subtract. As in Kafka, deleting an unknown setting is no error.
 absl::Status AddChanges(const SettingsSchema& schema, SettingMap current, Alteration& alteration) {
   for (const auto& [key, kind, given] : alteration.operations) {
     if (kind == kDelete) {
@@ -142,7 +143,7 @@ Future<absl::Status> AlterBroker(Alteration alteration, Exchange& exchange) {
   SettingMap current = {
       {kCleanupPolicyDefault, *ClusterSettings().Find(kCleanupPolicyDefault)->default_value}};
   for (const Alteration::Operation& operation : alteration.operations) {
-    // Kafka has this code for a setting that needs a restart.
+    // Kafka returns this error code for a setting that needs a restart.
     if (ClusterSettings().Find(operation.key) == nullptr &&
         (operation.kind != kDelete || BrokerSettings().Find(operation.key) != nullptr)) {
       co_return MakeError(

@@ -54,10 +54,11 @@ std::string JavaRatioText(const std::string& canonical) {
   return is_plain ? digits : absl::StrCat(digits, "E", std::atoi(text.c_str() + exponent + 1));
 }
 
-// Tools copy the values to Kafka, or compare their texts.
+// Returns a value as Kafka writes it, because tools copy the values to Kafka, or compare their
+// texts.
 std::string KafkaValue(const SettingDefinition& definition, const std::string& value) {
   if (definition.type == SettingType::kRatio) return JavaRatioText(value);
-  // Kafka has no -1 for these limits.
+  // Kafka does not accept -1 for these limits.
   const bool is_unlimited =
       absl::StrContains(definition.key, "message.timestamp.") && value == "-1";
   return is_unlimited ? absl::StrCat(INT64_MAX) : value;

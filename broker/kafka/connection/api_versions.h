@@ -11,7 +11,7 @@ namespace conclave::kafka {
 
 // Returns the response to an ApiVersions request of any version. It lists the APIs of `apis`. If
 // the version is too new, it has the layout of version 0 and UNSUPPORTED_VERSION (KIP-511).
-// It stores the name of the client's library in `connection`.
+// The handler stores the name of the client's library in `connection`.
 Buffer AnswerApiVersions(const ApiTable& apis, ConnectionState& connection,
                          const RequestHeader& header, Reader& body);
 

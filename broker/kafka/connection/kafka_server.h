@@ -78,7 +78,7 @@ class KafkaServer {
   std::map<uint64_t, std::unique_ptr<KafkaConnection>> connections_;
   // The number of connections of each listener that has had one.
   std::map<std::string, size_t> counts_;
-  // Set while the server has connections.
+  // This is set while the server has connections.
   std::optional<TimerId> idle_timer_;
   // Limits the rate of warnings. Each warning adds one second for each server to this time, or to
   // the current time if that is later.

@@ -39,7 +39,7 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
     Executor& executor;
     // Only tests without transactions leave this out.
     VerificationQueue* verifications = nullptr;
-    // Only tests without compression.type leave this out.
+    // This may be missing only in tests whose topics have no compression.type.
     RecompressionQueue* recompressions = nullptr;
   };
   using Answer = std::function<void(v1::ProduceResponse)>;

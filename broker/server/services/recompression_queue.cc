@@ -8,7 +8,8 @@ namespace conclave::broker {
 namespace {
 
 constexpr size_t kTurnBytes = 256 << 10;
-// The second turn keeps the worker busy while the shard finishes the first one.
+// A turn is one task of the worker. A second turn keeps the worker busy while the shard handles the
+// result of the first.
 constexpr int kMaxRunningTurns = 2;
 
 bool HasOtherCodec(const BatchHeader& header, const TopicConfig& config) {
@@ -92,7 +93,8 @@ void RecompressionQueue::Convert(Job& job) {
 }
 
 void RecompressionQueue::FinishTurn(const PartitionId& id, std::vector<Job> finished) {
-  // The lane stays during the callbacks, so that batches which they add cannot overtake.
+  // The partition's queue must exist during the callbacks, so that batches which they add cannot
+  // overtake earlier ones.
   for (Job& job : finished) {
     counters_.waiting_bytes -= job.bytes;
     if (job.wanted && job.batch.ok()) {

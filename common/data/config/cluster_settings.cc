@@ -16,7 +16,8 @@
 namespace conclave {
 namespace {
 
-// Four heartbeats with the default interval. A mistake in this setting would fence all brokers.
+// The minimum is four heartbeats at the default interval. A shorter timeout could fence all
+// brokers.
 constexpr int64_t kLeastSessionTimeoutMs = 2000;
 
 std::vector<SettingDefinition> ClusterDefinitions() {
@@ -36,7 +37,7 @@ std::vector<SettingDefinition> ClusterDefinitions() {
   return definitions;
 }
 
-// Knows the names of topic settings, and Kafka's names for the same defaults in other units.
+// Returns advice if the key is a topic setting, or Kafka's name for a default in another unit.
 std::string AdviseOtherName(const std::string& key, const std::string& value) {
   const auto advice = [&](const std::string& name, const char* unit) {
     return absl::StrCat("the default for '", key, "' is the cluster's setting ", name,

@@ -202,7 +202,8 @@ absl::StatusOr<ControllerConfig> MakeControllerConfig(const Settings& settings) 
 
 ControllerConfig WithLiveSettings(ControllerConfig config, const SettingMap& stored) {
   ReadLiveControllerSettings(LiveReader::ForMetadata(ControllerSettings(), stored), config);
-  // One of the two may come from the file, and the other from the metadata.
+  // One of the two settings may come from the file and the other from the metadata, so no earlier
+  // check has compared them.
   config.broker_session_grace =
       std::min(config.broker_session_grace, config.broker_session_timeout);
   return config;

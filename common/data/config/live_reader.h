@@ -13,7 +13,7 @@
 namespace conclave {
 
 // Copies the settings that can change at run time into the typed fields of a node's configuration.
-// The same function of the node thereby reads its file and the metadata. Not thread-safe.
+// A node can therefore use one function to read both its file and the metadata. Not thread-safe.
 class LiveReader {
  public:
   // Returns a reader that sets every field, to the default if `settings` have no value.

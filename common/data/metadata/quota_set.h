@@ -26,7 +26,7 @@ class QuotaSet {
   // The user and the client id, as in v1::QuotaEntity.
   using Key = std::pair<std::optional<std::string>, std::optional<std::string>>;
   struct Limit {
-    // Bytes or requests.
+    // The limit in bytes or requests per second.
     int64_t per_second = 0;
     // All clients with the same value share the limit.
     Key shared_by;

@@ -38,7 +38,7 @@ std::optional<std::string> SetConfig(ConfigMap& configs, const std::string& key,
   return before;
 }
 
-// Does the same for one of several resources, and removes a resource without settings.
+// Calls SetConfig() for one of several resources, and removes a resource without settings.
 std::optional<std::string> SetConfigOf(std::map<std::string, ConfigMap>& all,
                                        const std::string& name, const std::string& key,
                                        std::optional<std::string> value) {

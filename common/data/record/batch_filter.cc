@@ -101,7 +101,8 @@ absl::StatusOr<std::optional<Buffer>> FilterBatch(
 
 absl::StatusOr<Buffer> RecompressBatch(const Buffer& batch, Compression codec,
                                        std::optional<int> level, size_t max_bytes) {
-  // A tiny batch could otherwise keep the thread busy for many seconds.
+  // Without this limit, a small batch that expands enormously could keep the thread busy for many
+  // seconds.
   auto opened = BatchReader::Open(batch, std::max(kLargeBytes, batch.size()));
   if (ErrorCodeOf(opened.status()) == v1::MESSAGE_TOO_LARGE) return batch;
   ASSIGN_OR_RETURN(const BatchReader reader, std::move(opened));

@@ -19,7 +19,8 @@ struct RequestContext {
   Login login = {};
   // The name that the client gives itself, for logs and quotas. Not authenticated. May be empty.
   std::string client_id = {};
-  // Not authenticated. May be empty. A forwarded request does not carry it.
+  // The client reports this value itself, and it may be empty. A forwarded request does not carry
+  // it.
   LibraryName library = {};
   // The name of the listener that received the request.
   std::string listener = {};

@@ -19,7 +19,7 @@
 namespace conclave {
 namespace {
 
-// Sets the cluster of `name` if the directory is formatted.
+// If the directory is formatted, stores the id of its cluster in `name`.
 absl::Status CheckDirectory(const std::string& directory, NodeName& name) {
   PosixFileSystem fs;
   if (absl::IsNotFound(ReadIdentity(fs, directory).status())) {

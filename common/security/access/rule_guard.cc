@@ -51,8 +51,9 @@ bool IsRequestOfClient(const MethodRule& rule, const Login& login) {
   return login.proof != Login::Proof::kNone || rule.name() != "DescribeBroker";
 }
 
-// Takes one token, and returns the debt. A debt above kLongestQuotaPause does not grow, so that a
-// client is served normally soon after it has slowed down.
+// Takes one token, and returns how long the client must wait for it. A wait above
+// kLongestQuotaPause does not grow, so that a client is served normally soon after it has slowed
+// down.
 template <class Key>
 Duration TakeOne(RateBuckets<Key>& buckets, const Key& key, int64_t per_second, MonotonicTime now) {
   const auto rate = static_cast<double>(per_second);

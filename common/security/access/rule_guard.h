@@ -85,7 +85,8 @@ class RuleGuard : public CallGuard {
   const std::string host_;
   // The mode for this client.
   const SecurityConfig::Mode mode_;
-  // Is absent if the requests do not count. It refers to the texts in `client_` and `host_`.
+  // The meter is absent if the requests do not count. It refers to the texts in `client_` and
+  // `host_`.
   std::optional<ClientMeter> meter_;
 
   // These belong to one version of the metadata.

@@ -57,7 +57,7 @@ void ClientTable::Evict(Clients& clients, MonotonicTime now) {
   size_ -= clients.size();
   for (const Clients::node_type& evicted : ExtractLightest(clients, full / 4)) {
     ClientKey remainder = ClientKey{.user = evicted.key().user, .is_remainder = true}.Hashed();
-    // Very many users share one remainder.
+    // If there are too many users, the further ones share one entry for their evicted clients.
     if (clients.size() + 1 >= wanted && !clients.contains(remainder))
       remainder = ClientKey{.is_remainder = true}.Hashed();
     clients[remainder].Merge(evicted.mapped());

@@ -12,6 +12,7 @@ SettingsWorkload::SettingsWorkload(Cluster& cluster, const Random& random, Cover
     : FaultSchedule(cluster.scheduler(), random), cluster_(cluster), coverage_(coverage) {
   AddFault(0.8, 2, [this] { ChangeCodec(); });
   AddFault(0.5, 5, [this] { Change("", "log.segment.bytes", Between(1'024, 20'000)); });
+  AddFault(0.5, 5, [this] { Change("", "log.retention.ms", Between(30, 60) + "d"); });
   AddFault(0.8, 2, [this] { ChangeBrokers(); });
   AddFault(0.6, 5, [this] { ChangeControllers(); });
 }
@@ -43,6 +44,8 @@ void SettingsWorkload::Change(const std::string& name, const std::string& key,
                               const std::string& value) {
   v1::AlterConfigsRequest request;
   request.set_name(name);
+  // Even the shortest retention of this workload is much longer than a simulation.
+  request.set_allow_deletion(true);
   if (random().Chance(0.25)) {
     request.add_unset(key);
   } else {

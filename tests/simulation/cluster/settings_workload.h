@@ -10,8 +10,8 @@
 
 namespace conclave::cluster_sim {
 
-// An operator who sets and unsets settings of the cluster and of single brokers. With all its
-// values, the cluster must keep the promises that the other checks expect.
+// An operator who sets and unsets settings of the cluster and of single brokers. Whatever values it
+// sets, the cluster must keep the promises that the other checks expect.
 class SettingsWorkload : public FaultSchedule {
  public:
   // `cluster` and `coverage` must outlive this object.

@@ -92,7 +92,8 @@ absl::Status TopicPlanner::Alter(const v1::TopicDescription& topic, const TopicS
                                " is compacted. With more partitions, keys move to other "
                                "partitions, and their old values stay behind."));
   }
-  // This follows the new partitions, so that they get the wanted number of replicas, too.
+  // This request comes after the creation of new partitions, so that they get the wanted number of
+  // replicas, too.
   if (wanted.replicas && wanted.replicas != current.replicas) {
     AlterReplicas(current, *wanted.replicas);
   }
@@ -159,7 +160,7 @@ void TopicPlanner::AlterReplicas(const TopicSpec& current, int32_t replicas) {
 void TopicPlanner::Delete(const v1::TopicDescription& topic) {
   PlannedChange change{PlannedChange::Action::kRemove, "topic", topic.name()};
   change.details = {"All its records are deleted."};
-  // A description with an error has no id.
+  // If the description has an error, it lacks the id that the deletion needs.
   change.error = StatusFromError(topic.error());
   for (const v1::ConfigEntry& entry : topic.configs()) {
     if (entry.key() != kDeletionProtection || entry.value() != "true") continue;

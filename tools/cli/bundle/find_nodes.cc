@@ -13,7 +13,8 @@
 namespace conclave::tools {
 namespace {
 
-// The longest chain is a controller that is not active, the active one, and the brokers.
+// Three rounds reach all nodes: a controller that is not active names the active one, and that
+// names the brokers.
 constexpr int kRounds = 3;
 
 // The running requests to one address, whose role may be unknown. Errors are expected here. The

@@ -17,7 +17,7 @@ class SettingReport {
   explicit SettingReport(const v1::DescribeSettingsResponse& response);
   explicit SettingReport(const v1::DescribeGroupConfigsResponse& response);
 
-  // These three remove everything else from the report.
+  // Each of these three functions keeps a part of the report, and removes the rest.
   void KeepKeys(const std::vector<std::string>& keys);
   // Keeps the defaults for topics, and the values of this broker. Returns false if no value names
   // that broker.

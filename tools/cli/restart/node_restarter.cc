@@ -76,7 +76,8 @@ Reason NodeRestarter::WhyNodeIsNeeded(const RestartNode& node) {
 absl::StatusOr<RestartNode> NodeRestarter::WaitUntilSafeToStop(const std::string& name) {
   RestartNode node;
   RETURN_IF_ERROR(waiter_.WaitUntil(name + " can be stopped", [&]() -> Reason {
-    // An epoch from before a long wait could make an earlier restart look like this one.
+    // This reads the broker epoch again. With an epoch from before a long wait, an earlier restart
+    // could look like this one.
     ASSIGN_OR_RETURN(const auto nodes, ListNodes({name}));
     node = nodes.front();
     return WhyNodeIsNeeded(node);

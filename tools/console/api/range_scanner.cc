@@ -205,7 +205,7 @@ int64_t RangeScanner::NextWindow(int64_t fetched_from, int64_t scanned, const Pa
   const auto window =
       static_cast<int64_t>(std::clamp(fitting, 1.0, static_cast<double>(kMaxWindow)));
   if (!pass.has_schemas) return window;
-  // It should also fit into the time for decoding.
+  // The window should also be small enough to be decoded within the time limit of a step.
   return std::min({window, 4 * scanned, kDecodedRecordsOfStep / request_.ranges_size()});
 }
 

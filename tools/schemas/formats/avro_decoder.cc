@@ -166,7 +166,7 @@ absl::StatusOr<std::string> DecodeAvro(avro_schema_t schema, avro_value_iface_t*
   const std::shared_ptr<avro_reader_t_> reader(avro_reader_memory(bytes.data(), std::ssize(bytes)),
                                                &avro_reader_free);
   // The library allocates a string before it checks its length, and loses that memory after an
-  // error. Skipping checks all lengths first.
+  // error. This function therefore first skips over the data, which checks all lengths.
   RETURN_IF_ERROR(CheckAvro(avro_skip_data(reader.get(), schema)));
   if (avro_skip(reader.get(), 1) == 0)
     return MakeError(v1::INVALID_RECORD, "it has more bytes than the schema describes");
