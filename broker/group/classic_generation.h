@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,9 @@ struct ClassicMember {
   // The preferred protocol comes first.
   std::vector<MemberProtocol> protocols;
   std::string assignment;
+  // Set from the conversion of a group of type `consumer` until the next generation. The member
+  // sends this number instead of the generation of the group.
+  std::optional<int32_t> own_generation = std::nullopt;
 
   // Returns nullptr if the member does not support this protocol.
   const MemberProtocol* Find(const std::string& protocol) const {

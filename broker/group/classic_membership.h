@@ -31,6 +31,16 @@ class ClassicMembership {
   // These topics were created or deleted, or have more partitions.
   virtual void TopicsChanged(const std::set<std::string>& topics, Now now) = 0;
 
+  // --- Changes of the protocol ---
+
+  // Converts a classic group with members to the type `consumer`, because a member of KIP-848 wants
+  // to join. `instance_id` belongs to that member. After an error, the group is unchanged. Errors:
+  // INCONSISTENT_GROUP_PROTOCOL, GROUP_MAX_SIZE_REACHED, COORDINATOR_LOAD_IN_PROGRESS.
+  virtual absl::Status ConvertToConsumer(const std::string& group, const std::string& instance_id,
+                                         Now now) = 0;
+  // Converts a group of type `consumer` to a classic group if it has only classic members.
+  virtual void MaybeConvertToClassic(const std::string& group, Now now) = 0;
+
   // --- Questions. Those about a group need MemberCount() > 0. ---
 
   virtual size_t MemberCount(const std::string& group) const = 0;

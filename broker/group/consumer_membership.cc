@@ -62,7 +62,8 @@ void ConsumerMembership::HandleFirstMessage(StreamId stream, const v1::MemberMes
     } else if (message.member_epoch() < kTemporaryLeaveEpoch) {
       taken = Invalid(absl::StrCat("member epoch ", message.member_epoch(),
                                    " is invalid: 0 joins, -1 leaves, -2 leaves for a restart"));
-    } else if (runtime_.speculative().FindMember(name.first, name.second) == nullptr) {
+    } else if (const Member* member = runtime_.speculative().FindMember(name.first, name.second);
+               member == nullptr || member->IsClassic()) {
       taken = sessions_.UnknownMember(name);
     } else {
       Leave(stream, name, message.member_epoch() == kTemporaryLeaveEpoch, now);
@@ -78,12 +79,8 @@ absl::Status ConsumerMembership::Join(StreamId stream, const v1::MemberMessage& 
   ASSIGN_OR_RETURN(auto description, Describe(message, nullptr));
   description.polls = stream >= kFirstPollStream;
   const std::string& group = message.group();
-  if (members_.AreClassic(group)) {
-    return MakeError(v1::INCONSISTENT_GROUP_PROTOCOL,
-                     absl::StrCat("the members of group ", group,
-                                  " use Kafka's classic protocol. "
-                                  "Stop them all first, or choose another group"));
-  }
+  if (members_.AreClassic(group))
+    RETURN_IF_ERROR(members_.classic()->ConvertToConsumer(group, message.instance_id(), now));
   const std::string id =
       message.member_id().empty() ? runtime_.DrawMemberId() : message.member_id();
   ASSIGN_OR_RETURN(const auto replaced, IdToReplace(group, message.instance_id(), id));
@@ -131,7 +128,7 @@ absl::Status ConsumerMembership::Resume(StreamId stream, const v1::MemberMessage
                                         Now now) {
   const MemberName name(message.group(), message.member_id());
   const Member* member = runtime_.speculative().FindMember(name.first, name.second);
-  if (member == nullptr) return sessions_.UnknownMember(name);
+  if (member == nullptr || member->IsClassic()) return sessions_.UnknownMember(name);
   RETURN_IF_ERROR(CheckEpoch(name, message));
   // A polling member learns of a new epoch only from the response to this message.
   if (GroupEpoch(message.member_epoch()) < member->epoch && !message.has_owned() &&
@@ -317,6 +314,7 @@ void ConsumerMembership::RemoveMembers(const std::string& group,
   runtime_.Log(absl::StrCat("group ", group, ": ", all));
   Rebalance(writer, group, runtime_.topics(), all);
   runtime_.Finish(writer, std::move(then), now);
+  if (members_.classic() != nullptr) members_.classic()->MaybeConvertToClassic(group, now);
 }
 
 }  // namespace conclave::group

@@ -8,11 +8,14 @@
 
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
+#include "common/data/feature/release.h"
 
 namespace conclave::group {
 
 struct CoordinatorConfig {
   BrokerId self = kNoBroker;
+  // Returns the present feature level of the cluster.
+  std::function<FeatureLevel()> feature_level = [] { return kTestLevel; };
   Duration heartbeat_interval = Duration::Seconds(1);
   // Default and limits for the timeouts that members may request.
   Duration session_timeout = Duration::Seconds(10);

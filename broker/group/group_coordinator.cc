@@ -178,7 +178,10 @@ void GroupCoordinator::UpdateAllGroups(Now now) {
   next_group_update_ = MonotonicTime::Never();
   std::vector<std::string> groups;
   for (const auto& [name, group] : speculative().groups()) groups.push_back(name);
-  for (const std::string& group : groups) UpdateGroup(group, now);
+  for (const std::string& group : groups) {
+    UpdateGroup(group, now);
+    if (members_.classic() != nullptr) members_.classic()->MaybeConvertToClassic(group, now);
+  }
   ForgetDeletedTopics();
 }
 

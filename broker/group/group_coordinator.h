@@ -104,6 +104,7 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
   const GroupImage& committed() const override { return CoordinatorRuntime::committed(); }
   const GroupImage& speculative() const override { return CoordinatorRuntime::speculative(); }
   std::string DrawMemberId() override;
+  MemberSessions& sessions() override { return sessions_; }
   bool AcceptRequest(RequestId request, Now now) override {
     return CoordinatorRuntime::AcceptRequest(request, now);
   }

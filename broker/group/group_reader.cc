@@ -148,6 +148,7 @@ void GroupReader::DescribeMember(const Member& member, v1::MemberDescription& ou
   for (const std::string& topic : description.topics) out.add_topics(topic);
   out.set_topic_pattern(description.topic_pattern);
   out.set_member_epoch(member.epoch.value());
+  out.set_is_classic(member.IsClassic());
   out.mutable_assignment()->Swap(
       PartitionsToProto(runtime_.topics(), member.Assigned()).mutable_topics());
   out.mutable_revoking()->Swap(

@@ -17,6 +17,8 @@
 
 namespace conclave::group {
 
+class MemberSessions;
+
 // The services that GroupCoordinator offers to the classes that implement the rules of groups:
 // the log, the waiting calls and the timer. Not thread-safe.
 class GroupRuntime {
@@ -29,6 +31,8 @@ class GroupRuntime {
   // The state after all records, including those that are not committed yet.
   virtual const GroupImage& speculative() const = 0;
   virtual std::string DrawMemberId() = 0;
+  // The sessions of the members of groups of type `consumer`.
+  virtual MemberSessions& sessions() = 0;
 
   // Registers a call. Returns false if the coordinator has refused the call and has answered it. A
   // registered call gets an error at its timeout, or when the coordinator resigns.

@@ -25,6 +25,10 @@ PartitionSet Member::Revoked() const {
   return revoked;
 }
 
+bool Member::MustRejoin() const {
+  return IsClassic() && (epoch > description->classic->generation || !Revoked().empty());
+}
+
 const std::string* Group::FindInstance(const std::string& instance_id) const {
   if (instance_id.empty()) return nullptr;
   for (const auto& [id, member] : members) {
@@ -35,7 +39,7 @@ const std::string* Group::FindInstance(const std::string& instance_id) const {
 
 bool Group::IsStable() const {
   for (const auto& [id, member] : members) {
-    if (member.held.size() != member.target.size()) return false;
+    if (member.held.size() != member.target.size() || member.MustRejoin()) return false;
     for (const auto& [partition, holding] : member.held) {
       if (holding.IsRevoked() || !member.target.contains(partition)) return false;
     }

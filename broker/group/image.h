@@ -44,6 +44,9 @@ struct Member {
   // revoke.
   PartitionSet Assigned() const;
   PartitionSet Revoked() const;
+  bool IsClassic() const { return description->classic.has_value(); }
+  // Returns true if this is a classic member that must join again to receive or revoke partitions.
+  bool MustRejoin() const;
   friend bool operator==(const Member&, const Member&) = default;
 };
 
@@ -60,7 +63,7 @@ struct Group {
   // The time at which the last member left. Commits to a group without members move it forward.
   // Absent if the group has members, or if no record contains the time.
   std::optional<WallTime> empty_since;
-  // The members of a group of type `consumer`.
+  // The members of a group of type `consumer`. Some of them may use the classic protocol.
   std::map<std::string, Member> members;
   std::map<PartitionId, StoredOffset> offsets;
   std::map<PendingKey, PendingOffset> pending;

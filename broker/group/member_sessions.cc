@@ -19,6 +19,14 @@ constexpr size_t kMaxRemovalsRemembered = 1'000;
 
 std::string MsText(Duration duration) { return absl::StrCat(duration.milliseconds(), " ms"); }
 
+// Returns the time that a member needs for its messages about a revocation.
+Duration DeliveryTime(const MemberDescription& member, const CoordinatorConfig& config) {
+  // A classic member chooses its heartbeat interval, which is shorter than its session timeout.
+  if (member.classic) return member.session_timeout;
+  // A polling member needs one heartbeat to learn of the revocation, and one to confirm it.
+  return member.polls ? config.heartbeat_interval * 2 : Duration();
+}
+
 }  // namespace
 
 void MemberSessions::Activate(Now now) {
@@ -56,6 +64,13 @@ MemberSessions::Reports& MemberSessions::Renew(const MemberName& name, Monotonic
   return session.reports;
 }
 
+void MemberSessions::Restart(const MemberName& name, Now now) {
+  sessions_[name].rebalance_ends_at = MonotonicTime::Never();
+  const Member& member = *runtime_.speculative().FindMember(name.first, name.second);
+  Renew(name, now.mono + member.description->session_timeout);
+  WatchRevocations(name, now);
+}
+
 void MemberSessions::WatchRevocations(const MemberName& name, Now now) {
   const auto session = sessions_.find(name);
   const Member* member = runtime_.speculative().FindMember(name.first, name.second);
@@ -63,13 +78,11 @@ void MemberSessions::WatchRevocations(const MemberName& name, Now now) {
   const bool revoking = std::any_of(member->held.begin(), member->held.end(),
                                     [](const auto& holding) { return holding.second.IsRevoked(); });
   MonotonicTime& ends_at = session->second.rebalance_ends_at;
-  if (!revoking) {
+  if (!revoking && !member->MustRejoin()) {
     ends_at = MonotonicTime::Never();
   } else if (ends_at == MonotonicTime::Never()) {
-    // A polling member needs one heartbeat to learn of the revocation, and one to confirm it.
-    const Duration delivery =
-        member->description->polls ? runtime_.config().heartbeat_interval * 2 : Duration();
-    ends_at = now.mono + member->description->rebalance_timeout + delivery;
+    ends_at = now.mono + member->description->rebalance_timeout +
+              DeliveryTime(*member->description, runtime_.config());
     runtime_.ScheduleTick(ends_at);
   }
 }
@@ -84,8 +97,8 @@ MemberSessions::Reasons MemberSessions::FindExpired(Now now) {
       reason = absl::StrCat("its stream broke, and it did not reconnect within ",
                             MsText(runtime_.config().stream_grace));
     } else if (session.rebalance_ends_at <= now.mono) {
-      reason = absl::StrCat("it did not revoke its partitions within its rebalance timeout of ",
-                            MsText(member.rebalance_timeout));
+      reason = absl::StrCat("it did not ", member.classic ? "join again" : "revoke its partitions",
+                            " within its rebalance timeout of ", MsText(member.rebalance_timeout));
     } else if (session.ends_at <= now.mono) {
       reason = absl::StrCat("it sent no message within its session timeout of ",
                             MsText(member.session_timeout));

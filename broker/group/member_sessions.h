@@ -43,7 +43,10 @@ class MemberSessions {
   void Sync(Now now, const absl::Status& why);
   // Extends a session. The result is valid until the session ends.
   Reports& Renew(const MemberName& name, MonotonicTime ends_at);
-  // Starts or stops the deadline by which the member must revoke its partitions.
+  // Starts the session of a classic member, or starts all its deadlines again.
+  void Restart(const MemberName& name, Now now);
+  // Starts or stops the deadline by which the member must revoke its partitions. A classic member
+  // must join again by this deadline.
   void WatchRevocations(const MemberName& name, Now now);
   // Returns the members that have missed a deadline, and schedules a tick for the others.
   Reasons FindExpired(Now now);

@@ -158,6 +158,8 @@ absl::Status OffsetCommits::AdmitCommit(const v1::CommitOffsetsRequest& commit, 
   if (members_.AreClassic(commit.group())) return members_.classic()->AdmitCommit(commit, now);
   const Member* member = runtime_.speculative().FindMember(commit.group(), commit.member_id());
   if (member == nullptr) return sessions_.UnknownMember({commit.group(), commit.member_id()});
+  if (member->IsClassic())
+    return member->description->classic->CheckGeneration(commit.member_epoch());
   if (GroupEpoch(commit.member_epoch()) > member->epoch) {
     return MakeError(
         v1::FENCED_MEMBER_EPOCH,
@@ -207,9 +209,9 @@ absl::Status OffsetCommits::CheckOffset(const v1::CommitOffsetsRequest& commit,
 absl::Status OffsetCommits::CheckOwner(const v1::CommitOffsetsRequest& commit,
                                        const PartitionId& partition,
                                        const std::string& topic) const {
-  // The coordinator does not know who owns the partitions of a classic group.
+  // A classic member may commit any partition with its last generation.
   const Member* found = runtime_.speculative().FindMember(commit.group(), commit.member_id());
-  if (found == nullptr) return absl::OkStatus();
+  if (found == nullptr || found->IsClassic()) return absl::OkStatus();
   const Member& member = *found;
   // Kafka's clients may commit any partition with their current epoch.
   if (member.description->polls && member.epoch == GroupEpoch(commit.member_epoch()))

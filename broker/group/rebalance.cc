@@ -57,7 +57,9 @@ Member NextState(const Member& member, const std::map<PartitionId, std::string>&
 
 Assignor ChosenAssignor(const Group& group) {
   std::map<Assignor, int> votes;
-  for (const auto& [id, member] : group.members) ++votes[member.description->assignor];
+  for (const auto& [id, member] : group.members) {
+    if (!member.IsClassic()) ++votes[member.description->assignor];
+  }
   const auto most = std::max_element(
       votes.begin(), votes.end(), [](const auto& a, const auto& b) { return a.second < b.second; });
   return most == votes.end() ? Assignor::kUniform : most->first;
@@ -176,8 +178,9 @@ bool ApplyRevocations(RecordWriter& writer, const std::string& group, const std:
   }
   if (next.held == writer.image().FindMember(group, member)->held) return false;
   // A polling member may commit any partition with its current epoch. With a new epoch, a delayed
-  // commit of a revoked partition cannot overwrite the offset of the next owner.
-  if (next.description->polls) {
+  // commit of a revoked partition cannot overwrite the offset of the next owner. A classic member
+  // has received its new epoch when it joined again.
+  if (next.description->polls && !next.IsClassic()) {
     next.epoch = writer.IncreaseEpoch(group);
     writer.MarkChanged(group, member);
   }

@@ -91,6 +91,22 @@ StoredOffset RestoreOffset(const v1::GroupOffsetValue& in) {
   return offset;
 }
 
+using StoredProtocols = google::protobuf::RepeatedPtrField<v1::ClassicMemberValue::Protocol>;
+
+void StoreProtocols(const std::vector<MemberProtocol>& protocols, StoredProtocols& out) {
+  for (const MemberProtocol& protocol : protocols) {
+    v1::ClassicMemberValue::Protocol& stored = *out.Add();
+    stored.set_name(protocol.name);
+    stored.set_metadata(protocol.metadata);
+  }
+}
+
+std::vector<MemberProtocol> RestoreProtocols(const StoredProtocols& in) {
+  std::vector<MemberProtocol> protocols;
+  for (const auto& stored : in) protocols.push_back({stored.name(), stored.metadata()});
+  return protocols;
+}
+
 GroupRecord MakeRecord(std::string key, v1::GroupRecordValue value) {
   value.set_version(kVersion);
   return {std::move(key), value.SerializeAsString()};
@@ -133,6 +149,13 @@ absl::StatusOr<RecordName> NameOfOffset(RecordKind kind, const v1::GroupOffsetKe
 
 }  // namespace
 
+absl::Status ClassicJoin::CheckGeneration(int32_t sent) const {
+  if (GroupEpoch(sent) == generation) return absl::OkStatus();
+  return MakeError(v1::ILLEGAL_GENERATION,
+                   absl::StrCat("the member is in generation ", generation.value(), ", not ", sent,
+                                "; it must join again"));
+}
+
 GroupRecord RecordOfGroup(const std::string& name, const Group& group) {
   v1::GroupRecordValue value;
   value.mutable_group()->set_epoch(group.epoch.value());
@@ -157,6 +180,10 @@ GroupRecord RecordOfMember(const std::string& group, const std::string& member,
   out.set_client_host(description.client_host);
   out.set_rack_id(description.rack_id);
   out.set_polls(description.polls);
+  if (description.classic) {
+    out.mutable_classic()->set_generation(description.classic->generation.value());
+    StoreProtocols(description.classic->protocols, *out.mutable_classic()->mutable_protocols());
+  }
   return MakeRecord(MemberKeyBytes(group, member), std::move(value));
 }
 
@@ -230,12 +257,9 @@ GroupRecord RecordOfGeneration(const std::string& group, const ClassicGeneration
     stored.set_client_host(member.client_host);
     stored.set_session_timeout_ms(static_cast<int32_t>(member.session_timeout.milliseconds()));
     stored.set_rebalance_timeout_ms(static_cast<int32_t>(member.rebalance_timeout.milliseconds()));
-    for (const MemberProtocol& protocol : member.protocols) {
-      v1::ClassicMemberValue::Protocol& supported = *stored.add_protocols();
-      supported.set_name(protocol.name);
-      supported.set_metadata(protocol.metadata);
-    }
+    StoreProtocols(member.protocols, *stored.mutable_protocols());
     stored.set_assignment(member.assignment);
+    if (member.own_generation) stored.set_own_generation(*member.own_generation);
   }
   return MakeRecord(GenerationKeyBytes(group), std::move(value));
 }
@@ -328,10 +352,9 @@ absl::Status ParseGenerationValue(std::string_view bytes, Group& group) {
     member.client_host = stored.client_host();
     member.session_timeout = Duration::Milliseconds(stored.session_timeout_ms());
     member.rebalance_timeout = Duration::Milliseconds(stored.rebalance_timeout_ms());
-    for (const auto& protocol : stored.protocols()) {
-      member.protocols.push_back({protocol.name(), protocol.metadata()});
-    }
+    member.protocols = RestoreProtocols(stored.protocols());
     member.assignment = stored.assignment();
+    if (stored.has_own_generation()) member.own_generation = stored.own_generation();
   }
   group.classic = std::move(generation);
   return absl::OkStatus();
@@ -342,6 +365,8 @@ absl::Status ParseMemberValue(std::string_view bytes, Member& member) {
   const v1::GroupMemberValue& in = value.member();
   const auto assignor = ParseAssignor(in.assignor());
   if (!assignor) return WrittenByNewerVersion(absl::StrCat("the assignor ", in.assignor(), ","));
+  if (in.has_classic() && in.classic().protocols().empty())
+    return Corrupt("a classic member has no protocol");
   member.description = MemberDescription{
       .instance_id = in.instance_id(),
       .client_id = in.client_id(),
@@ -354,6 +379,10 @@ absl::Status ParseMemberValue(std::string_view bytes, Member& member) {
       .rack_id = in.rack_id(),
       .polls = in.polls(),
   };
+  if (in.has_classic()) {
+    member.description->classic = ClassicJoin{GroupEpoch(in.classic().generation()),
+                                              RestoreProtocols(in.classic().protocols())};
+  }
   return absl::OkStatus();
 }
 

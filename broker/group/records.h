@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "broker/group/assignor.h"
@@ -27,6 +28,18 @@ struct Member;
 
 using GroupRecord = coordinator::Record;
 
+// The last JoinGroup call of a classic member in a group of type `consumer`.
+struct ClassicJoin {
+  // The generation in the response. It is the epoch that the member had at that time.
+  GroupEpoch generation;
+  // The preferred protocol comes first. The list is not empty.
+  std::vector<MemberProtocol> protocols;
+
+  // Returns ILLEGAL_GENERATION unless `sent` is the generation of the member.
+  absl::Status CheckGeneration(int32_t sent) const;
+  friend bool operator==(const ClassicJoin&, const ClassicJoin&) = default;
+};
+
 // The subscription and the settings of a member, as it sent them.
 struct MemberDescription {
   // The id of a static member. Empty: the member is dynamic.
@@ -43,6 +56,8 @@ struct MemberDescription {
   // True if the member asks for its assignment with heartbeats, as Kafka's clients do. False if it
   // holds a stream.
   bool polls = false;
+  // Set if the member uses the classic protocol. `polls` is true then.
+  std::optional<ClassicJoin> classic = std::nullopt;
 
   bool IsStatic() const { return !instance_id.empty(); }
   friend bool operator==(const MemberDescription&, const MemberDescription&) = default;

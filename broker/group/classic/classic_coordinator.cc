@@ -5,7 +5,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "broker/group/classic/classic_description.h"
+#include "broker/group/classic/group_conversion.h"
 #include "broker/group/classic/join_check.h"
+#include "broker/group/member_sessions.h"
 #include "broker/group/names.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
@@ -44,7 +46,6 @@ absl::StatusOr<std::string> ConsumerToRemove(const Group& group,
 
 void ClassicCoordinator::JoinGroup(RequestId request, const v1::JoinGroupRequest& join, Now now) {
   if (!runtime_.AcceptRequest(request, now)) return;
-  runtime_.Hold(request);
   if (absl::Status joined = TryJoin(request, join, now); !joined.ok())
     runtime_.Answer({request, std::move(joined), {}});
 }
@@ -53,21 +54,21 @@ absl::Status ClassicCoordinator::TryJoin(RequestId request, const v1::JoinGroupR
                                          Now now) {
   const CoordinatorConfig& config = runtime_.config();
   ASSIGN_OR_RETURN(auto member, MemberOfJoin(join, config));
+  const std::string new_id =
+      absl::StrCat(join.instance_id().empty() ? join.client_id() : join.instance_id(), "-",
+                   runtime_.DrawMemberId());
   if (HasConsumerMembers(join.group())) {
-    return MakeError(
-        v1::INCONSISTENT_GROUP_PROTOCOL,
-        absl::StrCat(
-            "the members of group ", join.group(),
-            " do not use the classic protocol. Stop them all first, or choose another group"));
+    RETURN_IF_ERROR(mixed_.Join(request, join, member, new_id, now));
+    // A static member may have replaced the last member of KIP-848.
+    MaybeConvertToClassic(join.group(), now);
+    return absl::OkStatus();
   }
   if (!groups_.contains(join.group()) && groups_.size() >= config.max_classic_groups) {
     return MakeError(v1::OVERLOADED,
                      absl::StrCat("this coordinator has ", groups_.size(),
                                   " active classic groups, which is the maximum; retry later"));
   }
-  const std::string new_id =
-      absl::StrCat(join.instance_id().empty() ? join.client_id() : join.instance_id(), "-",
-                   runtime_.DrawMemberId());
+  runtime_.Hold(request);
   const absl::Status joined =
       Load(join.group(), now).Join(request, join, std::move(member), new_id, now.mono);
   ApplyEffects(join.group(), now);
@@ -76,6 +77,11 @@ absl::Status ClassicCoordinator::TryJoin(RequestId request, const v1::JoinGroupR
 
 void ClassicCoordinator::SyncGroup(RequestId request, const v1::SyncGroupRequest& sync, Now now) {
   if (!runtime_.AcceptRequest(request, now)) return;
+  if (HasConsumerMembers(sync.group())) {
+    if (const absl::Status synced = mixed_.Sync(request, sync, now); !synced.ok())
+      runtime_.Refuse(request, synced);
+    return;
+  }
   const auto group = Find(sync.group());
   if (!group.ok()) return runtime_.Answer({request, group.status(), {}});
   runtime_.Hold(request);
@@ -87,6 +93,9 @@ void ClassicCoordinator::SyncGroup(RequestId request, const v1::SyncGroupRequest
 void ClassicCoordinator::Heartbeat(RequestId request, const v1::ClassicHeartbeatRequest& heartbeat,
                                    Now now) {
   if (!runtime_.AcceptRequest(request, now)) return;
+  if (HasConsumerMembers(heartbeat.group()))
+    return runtime_.Answer(
+        {request, mixed_.Heartbeat(heartbeat, now), v1::ClassicHeartbeatResponse()});
   const auto group = Find(heartbeat.group());
   runtime_.Answer({request, group.ok() ? (*group)->Heartbeat(heartbeat, now.mono) : group.status(),
                    v1::ClassicHeartbeatResponse()});
@@ -116,8 +125,12 @@ void ClassicCoordinator::RemoveConsumers(RequestId request, const v1::LeaveGroup
   v1::LeaveGroupResponse response;
   std::map<std::string, std::string> reasons;
   for (const auto& leaver : leave.members()) {
-    const auto id = ConsumerToRemove(*runtime_.speculative().Find(leave.group()), leaver);
-    if (id.ok()) reasons[*id] = "an administrator has requested it";
+    const Group& group = *runtime_.speculative().Find(leave.group());
+    const auto id = ConsumerToRemove(group, leaver);
+    if (id.ok()) {
+      const bool is_own_call = group.members.at(*id).IsClassic() && !leaver.member_id().empty();
+      reasons[*id] = is_own_call ? "" : "an administrator has requested it";
+    }
     *response.add_errors() = ErrorFromStatus(id.status());
   }
   if (!reasons.empty()) runtime_.RemoveMembers(leave.group(), reasons, now);
@@ -129,7 +142,63 @@ absl::Status ClassicCoordinator::AdmitCommit(const v1::CommitOffsetsRequest& com
   return groups_.at(commit.group()).AdmitCommit(commit, now.mono);
 }
 
+// --- Changes of the protocol ---
+
+absl::Status ClassicCoordinator::ConvertToConsumer(const std::string& name,
+                                                   const std::string& instance_id, Now now) {
+  const CoordinatorConfig& config = runtime_.config();
+  const ClassicGroup& group = groups_.at(name);
+  RETURN_IF_ERROR(CheckLevelForMixedGroup(name, config));
+  if (group.IdOfInstance(instance_id).empty())
+    RETURN_IF_ERROR(CheckRoomForMember(name, MemberCount(name), config));
+  const bool is_stable = group.state() == ClassicGroup::State::kStable;
+  ASSIGN_OR_RETURN(auto members, ConvertedMembers(name, group.GenerationToConvert(), is_stable,
+                                                  runtime_.topics(), config));
+  RecordWriter writer = runtime_.NewWriter(now);
+  WriteConsumerGroup(writer, name, std::move(members));
+  for (const auto& [id, member] : group.generation().members)
+    runtime_.sessions().Restart({name, id}, now);
+  runtime_.Log(absl::StrCat("group ", name, ": a member of KIP-848 joins, so the coordinator now ",
+                            "assigns the partitions, also to ", MemberCount(name),
+                            " classic members"));
+  StoreConversion(name, writer, now);
+  return absl::OkStatus();
+}
+
+void ClassicCoordinator::MaybeConvertToClassic(const std::string& name, Now now) {
+  if (!HasConsumerMembers(name)) return;
+  const auto& members = runtime_.speculative().Find(name)->members;
+  if (!std::ranges::all_of(members, [](const auto& entry) { return entry.second.IsClassic(); }))
+    return;
+  for (const auto& [id, member] : members)
+    runtime_.sessions().End({name, id}, "the group became a classic group", /*has_left=*/false);
+  RecordWriter writer = runtime_.NewWriter(now);
+  WriteClassicGroup(writer, name, runtime_.topics());
+  runtime_.Log(absl::StrCat("group ", name, ": only classic members are left, so one of them ",
+                            "assigns the partitions from now on"));
+  StoreConversion(name, writer, now);
+}
+
+void ClassicCoordinator::StoreConversion(const std::string& name, RecordWriter& writer, Now now) {
+  appends_[*runtime_.Finish(writer, {}, now)] = name;
+  storing_.insert(name);
+  Reload(
+      name,
+      MakeError(v1::REBALANCE_IN_PROGRESS,
+                absl::StrCat("group ", name, " has changed its type; the member must join again")),
+      now);
+}
+
 // --- Groups in memory, and the log ---
+
+void ClassicCoordinator::Reload(const std::string& name, const absl::Status& why, Now now) {
+  if (auto old = groups_.extract(name); !old.empty()) {
+    old.mapped().RefuseWaiting(why);
+    for (Reply& reply : old.mapped().TakeEffects().replies) runtime_.Answer(std::move(reply));
+  }
+  Load(name, now);
+  ApplyEffects(name, now);
+}
 
 ClassicGroup& ClassicCoordinator::Load(const std::string& name, Now now) {
   if (const auto found = groups_.find(name); found != groups_.end()) return found->second;
@@ -232,14 +301,7 @@ void ClassicCoordinator::AppendFailed(AppendTicket ticket, const absl::Status& w
   for (const auto& [name, group] : groups_) {
     if (HasConsumerMembers(name)) affected.insert(name);
   }
-  for (const std::string& name : affected) {
-    if (auto old = groups_.extract(name); !old.empty()) {
-      old.mapped().RefuseWaiting(why);
-      for (Reply& reply : old.mapped().TakeEffects().replies) runtime_.Answer(std::move(reply));
-    }
-    Load(name, now);
-    ApplyEffects(name, now);
-  }
+  for (const std::string& name : affected) Reload(name, why, now);
 }
 
 void ClassicCoordinator::Tick(Now now) {

@@ -10,6 +10,7 @@
 
 #include "absl/status/statusor.h"
 #include "broker/group/classic/classic_group.h"
+#include "broker/group/classic/mixed_groups.h"
 #include "broker/group/classic_membership.h"
 #include "broker/group/group_runtime.h"
 #include "broker/group/types.h"
@@ -19,8 +20,8 @@ namespace conclave::group {
 
 // Coordinates the classic groups of one partition of __consumer_offsets. It passes calls to each
 // ClassicGroup and stores their generations. Members learn a generation or an assignment only after
-// it has been committed. It has no I/O; its actions are among those of the runtime. Not
-// thread-safe.
+// it has been committed. Calls for groups of type `consumer` go to MixedGroups. It has no I/O; its
+// actions are among those of the runtime. Not thread-safe.
 class ClassicCoordinator final : public ClassicMembership {
  public:
   // `runtime` must outlive this object. Also call GroupCoordinator::SetClassicMembership().
@@ -43,6 +44,9 @@ class ClassicCoordinator final : public ClassicMembership {
   void AppendFailed(AppendTicket ticket, const absl::Status& why, Now now) override;
   void Tick(Now now) override;
   void TopicsChanged(const std::set<std::string>& topics, Now now) override;
+  absl::Status ConvertToConsumer(const std::string& group, const std::string& instance_id,
+                                 Now now) override;
+  void MaybeConvertToClassic(const std::string& group, Now now) override;
   size_t MemberCount(const std::string& group) const override;
   std::vector<std::string> GroupsWithMembers() const override;
   absl::Status AdmitCommit(const v1::CommitOffsetsRequest& commit, Now now) override;
@@ -55,6 +59,10 @@ class ClassicCoordinator final : public ClassicMembership {
   void RemoveConsumers(RequestId request, const v1::LeaveGroupRequest& leave, Now now);
   // Returns the group in memory. Creates it from its stored generation if it is not there.
   ClassicGroup& Load(const std::string& name, Now now);
+  // Replaces the group in memory with its stored state. Its waiting calls get the error `why`.
+  void Reload(const std::string& name, const absl::Status& why, Now now);
+  // Appends the records that change the type of a group.
+  void StoreConversion(const std::string& name, RecordWriter& writer, Now now);
   // Returns INVALID_GROUP_ID or UNKNOWN_MEMBER_ID if the group is not in memory.
   absl::StatusOr<ClassicGroup*> Find(const std::string& name);
   // Carries out the effects of a group. Removes the group from memory if it is idle.
@@ -66,6 +74,7 @@ class ClassicCoordinator final : public ClassicMembership {
   bool HasConsumerMembers(const std::string& name) const;
 
   GroupRuntime& runtime_;
+  MixedGroups mixed_{runtime_};
   // The groups that have members or pending member ids.
   std::map<std::string, ClassicGroup> groups_;
   // The appends that are not committed yet, and their groups.

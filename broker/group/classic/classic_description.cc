@@ -2,14 +2,13 @@
 
 #include <algorithm>
 
+#include "broker/group/classic/consumer_format.h"
 #include "common/base/bytes/utf8.h"
 #include "common/data/kafka/frame.h"
 #include "common/data/kafka/messages/consumer_protocol.h"
 
 namespace conclave::group {
 namespace {
-
-constexpr char kConsumerProtocolType[] = "consumer";
 
 // A description takes far more memory than the bytes that a member has sent. So the end of a long
 // list shows only topics that exist, and each of them once.
@@ -93,7 +92,8 @@ void DescribeClassicMembers(const ClassicGeneration& group, bool is_stable, cons
     described.set_instance_id(member.instance_id);
     described.set_client_id(member.client_id);
     described.set_client_host(member.client_host);
-    described.set_member_epoch(group.number);
+    described.set_member_epoch(member.own_generation.value_or(group.number));
+    described.set_is_classic(true);
     if (!is_stable) continue;
     if (const MemberProtocol* protocol = member.Find(group.protocol))
       described.set_classic_metadata(protocol->metadata);

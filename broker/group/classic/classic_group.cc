@@ -20,6 +20,10 @@ std::string ClientReason(const std::string& reason) {
   return reason.empty() ? "" : absl::StrCat(" (", reason.substr(0, kMaxNameBytes), ")");
 }
 
+int32_t NumberAfter(int32_t generation) {
+  return generation == std::numeric_limits<int32_t>::max() ? 1 : generation + 1;
+}
+
 }  // namespace
 
 ClassicGroup::ClassicGroup(std::string name, ClassicGeneration stored,
@@ -27,8 +31,19 @@ ClassicGroup::ClassicGroup(std::string name, ClassicGeneration stored,
     : name_(std::move(name)), config_(config), current_(std::move(stored)) {
   if (current_.members.empty()) return;
   state_ = current_.is_assigned ? State::kStable : State::kAssigning;
-  for (const auto& [id, member] : current_.members) sessions_[id].owes_sync = !current_.is_assigned;
+  for (const auto& [id, member] : current_.members) {
+    if (member.own_generation) state_ = State::kJoining;
+    sessions_[id].owes_sync = !current_.is_assigned && !member.own_generation;
+  }
   RestartTimeouts(now);
+}
+
+ClassicGeneration ClassicGroup::GenerationToConvert() const {
+  ClassicGeneration converted = current_;
+  for (const auto& [id, session] : sessions_) {
+    if (session.join) converted.members.at(id).own_generation = NumberAfter(current_.number);
+  }
+  return converted;
 }
 
 // --- Checks ---
@@ -68,9 +83,10 @@ absl::Status ClassicGroup::CheckMember(const std::string& id,
 absl::Status ClassicGroup::CheckGeneration(const std::string& id, const std::string& instance_id,
                                            int32_t generation) const {
   RETURN_IF_ERROR(CheckMember(id, instance_id));
-  if (generation == current_.number) return absl::OkStatus();
+  const int32_t expected = current_.members.at(id).own_generation.value_or(current_.number);
+  if (generation == expected) return absl::OkStatus();
   return MakeError(v1::ILLEGAL_GENERATION,
-                   absl::StrCat("group ", name_, " is in generation ", current_.number, ", not ",
+                   absl::StrCat("group ", name_, " is in generation ", expected, ", not ",
                                 generation, "; the member must join again"));
 }
 
@@ -115,12 +131,7 @@ void ClassicGroup::RequireId(RequestId request, const std::string& id, Monotonic
         std::ranges::min_element(pending_ids_, {}, [](const auto& entry) { return entry.second; }));
   }
   pending_ids_[id] = expires_at;
-  v1::JoinGroupResponse response;
-  *response.mutable_error() = ErrorFromStatus(
-      MakeError(v1::MEMBER_ID_REQUIRED, "join again with the member id of this response"));
-  response.set_member_id(id);
-  response.set_generation(-1);
-  effects_.replies.push_back({request, absl::OkStatus(), std::move(response)});
+  effects_.replies.push_back({request, absl::OkStatus(), MemberIdRequired(id)});
 }
 
 void ClassicGroup::Add(RequestId request, const v1::JoinGroupRequest& join, const std::string& id,
@@ -148,6 +159,7 @@ void ClassicGroup::Rejoin(RequestId request, const v1::JoinGroupRequest& join, C
     return effects_.replies.push_back({request, absl::OkStatus(), JoinResponse(id)});
   }
   member.instance_id = known.instance_id;
+  member.own_generation = known.own_generation;
   known = std::move(member);
   AwaitGeneration(request, id, "joined again" + ClientReason(join.reason()), now);
 }
@@ -257,8 +269,7 @@ void ClassicGroup::StartGeneration(MonotonicTime now) {
         sessions_, [](const auto& entry) { return entry.second.join.has_value(); });
     current_.leader = joined == sessions_.end() ? "" : joined->first;
   }
-  current_.number =
-      current_.number == std::numeric_limits<int32_t>::max() ? 1 : current_.number + 1;
+  current_.number = NumberAfter(current_.number);
   current_.protocol = SelectProtocol(current_);
   current_.is_assigned = false;
   state_ = sessions_.empty() ? State::kEmpty : State::kAssigning;
@@ -266,6 +277,7 @@ void ClassicGroup::StartGeneration(MonotonicTime now) {
   effects_.must_store = true;
   for (auto& [id, session] : sessions_) {
     current_.members.at(id).assignment.clear();
+    current_.members.at(id).own_generation.reset();
     session.owes_sync = true;
     if (const auto join = std::exchange(session.join, std::nullopt)) {
       effects_.replies.push_back({*join, absl::OkStatus(), JoinResponse(id)});
@@ -279,6 +291,8 @@ absl::Status ClassicGroup::Sync(RequestId request, const v1::SyncGroupRequest& s
                                 MonotonicTime now) {
   const std::string& id = sync.member_id();
   RETURN_IF_ERROR(CheckGeneration(id, sync.instance_id(), sync.generation()));
+  // A converted group has not selected a protocol yet.
+  if (current_.members.at(id).own_generation) return Rebalancing();
   if ((sync.has_protocol_type() && sync.protocol_type() != current_.protocol_type) ||
       (sync.has_protocol() && sync.protocol() != current_.protocol)) {
     return MakeError(

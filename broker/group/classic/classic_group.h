@@ -32,8 +32,8 @@ class ClassicGroup {
     std::vector<std::string> log_lines;
   };
 
-  // Continues from a stored generation. Every member gets a full session timeout. `config` must
-  // outlive this object.
+  // Continues from a stored generation. Every member gets a full session timeout. A group that was
+  // converted from the type `consumer` starts with a rebalance. `config` must outlive this object.
   ClassicGroup(std::string name, ClassicGeneration stored, const CoordinatorConfig& config,
                MonotonicTime now);
 
@@ -61,8 +61,13 @@ class ClassicGroup {
 
   State state() const { return state_; }
   bool IsStableWithStaticLeader() const;
+  // Returns the id of the static member with this instance id; empty if there is none.
+  std::string IdOfInstance(const std::string& instance_id) const;
   // The present members, with the number of the last generation.
   const ClassicGeneration& generation() const { return current_; }
+  // Returns generation(), but with the next number for each member whose JoinGroup waits. Such a
+  // member has given up partitions, and its late commits must not overwrite those of a new owner.
+  ClassicGeneration GenerationToConvert() const;
   // Returns true if the stored generation contains everything that this object knows.
   bool IsIdle() const { return state_ == State::kEmpty && pending_ids_.empty(); }
 
@@ -76,8 +81,6 @@ class ClassicGroup {
     MonotonicTime ends_at;
   };
 
-  // Returns the id of the static member with this instance id; empty if there is none.
-  std::string IdOfInstance(const std::string& instance_id) const;
   absl::Status CheckMember(const std::string& id, const std::string& instance_id) const;
   absl::Status CheckGeneration(const std::string& id, const std::string& instance_id,
                                int32_t generation) const;

@@ -1,8 +1,11 @@
 #include "broker/group/classic/join_check.h"
 
-#include <cstddef>
+#include <algorithm>
+#include <set>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "broker/group/classic/consumer_format.h"
 #include "broker/group/classic/protocol_selection.h"
 #include "broker/group/names.h"
 #include "common/base/error/error.h"
@@ -12,12 +15,37 @@ namespace conclave::group {
 namespace {
 
 constexpr int kMaxProtocolsOfMember = 32;
+constexpr FeatureLevel kMixedGroupLevel = 4;
 
-size_t ProtocolBytes(const ClassicMember& member) {
+size_t ProtocolBytes(const std::vector<MemberProtocol>& protocols) {
   size_t bytes = 0;
-  for (const MemberProtocol& protocol : member.protocols)
+  for (const MemberProtocol& protocol : protocols)
     bytes += protocol.name.size() + protocol.metadata.size();
   return bytes;
+}
+
+absl::Status CheckProtocolType(const std::string& name, const std::string& of_group,
+                               const std::string& of_member) {
+  if (of_member == of_group) return absl::OkStatus();
+  return MakeError(v1::INCONSISTENT_GROUP_PROTOCOL,
+                   absl::StrCat("the members of group ", name, " have the protocol type ", of_group,
+                                ", not ", of_member, "; choose another group"));
+}
+
+absl::Status NoCommonProtocol(const std::string& name) {
+  return MakeError(v1::INCONSISTENT_GROUP_PROTOCOL,
+                   absl::StrCat("the member has no protocol that all members of group ", name,
+                                " support; give all members a common assignment strategy"));
+}
+
+absl::Status CheckProtocolBytes(const std::string& name, size_t bytes,
+                                const CoordinatorConfig& config) {
+  if (bytes <= config.max_classic_group_bytes) return absl::OkStatus();
+  return MakeError(
+      v1::GROUP_MAX_SIZE_REACHED,
+      absl::StrCat("the metadata of the members of group ", name, " would have ", bytes,
+                   " bytes, but the maximum is ", config.max_classic_group_bytes,
+                   "; use fewer members, topics or assignment strategies"));
 }
 
 }  // namespace
@@ -60,30 +88,60 @@ absl::StatusOr<ClassicMember> MemberOfJoin(const v1::JoinGroupRequest& join,
 absl::Status CheckMemberFits(const std::string& name, const ClassicGeneration& group,
                              const std::string& protocol_type, const ClassicMember& member,
                              const std::string& known_id, const CoordinatorConfig& config) {
-  if (known_id.empty() && group.members.size() >= config.max_members_per_group) {
-    return MakeError(v1::GROUP_MAX_SIZE_REACHED,
-                     absl::StrCat("group ", name, " has ", group.members.size(),
-                                  " members, which is the maximum"));
+  if (known_id.empty()) RETURN_IF_ERROR(CheckRoomForMember(name, group.members.size(), config));
+  if (!group.members.empty())
+    RETURN_IF_ERROR(CheckProtocolType(name, group.protocol_type, protocol_type));
+  if (!SharesProtocol(group, member.protocols)) return NoCommonProtocol(name);
+  size_t bytes = ProtocolBytes(member.protocols);
+  for (const auto& [id, other] : group.members)
+    bytes += id == known_id ? 0 : ProtocolBytes(other.protocols);
+  return CheckProtocolBytes(name, bytes, config);
+}
+
+absl::Status CheckMemberFits(const std::string& name, const Group& group,
+                             const std::string& protocol_type, const ClassicMember& member,
+                             const std::string& known_id, const CoordinatorConfig& config) {
+  if (known_id.empty()) RETURN_IF_ERROR(CheckRoomForMember(name, group.members.size(), config));
+  RETURN_IF_ERROR(CheckProtocolType(name, kConsumerProtocolType, protocol_type));
+  std::set<std::string> common;
+  for (const MemberProtocol& protocol : member.protocols) common.insert(protocol.name);
+  size_t bytes = ProtocolBytes(member.protocols);
+  for (const auto& [id, other] : group.members) {
+    if (id == known_id || !other.IsClassic()) continue;
+    const std::vector<MemberProtocol>& supported = other.description->classic->protocols;
+    bytes += ProtocolBytes(supported);
+    std::erase_if(common, [&](const std::string& protocol) {
+      return std::ranges::count(supported, protocol, &MemberProtocol::name) == 0;
+    });
   }
-  if (!group.members.empty() && protocol_type != group.protocol_type) {
-    return MakeError(
-        v1::INCONSISTENT_GROUP_PROTOCOL,
-        absl::StrCat("the members of group ", name, " have the protocol type ", group.protocol_type,
-                     ", not ", protocol_type, "; choose another group"));
-  }
-  if (!SharesProtocol(group, member.protocols)) {
-    return MakeError(v1::INCONSISTENT_GROUP_PROTOCOL,
-                     absl::StrCat("the member has no protocol that all members of group ", name,
-                                  " support; give all members a common assignment strategy"));
-  }
-  size_t bytes = ProtocolBytes(member);
-  for (const auto& [id, other] : group.members) bytes += id == known_id ? 0 : ProtocolBytes(other);
-  if (bytes <= config.max_classic_group_bytes) return absl::OkStatus();
+  return common.empty() ? NoCommonProtocol(name) : CheckProtocolBytes(name, bytes, config);
+}
+
+absl::Status CheckRoomForMember(const std::string& name, size_t members,
+                                const CoordinatorConfig& config) {
+  if (members < config.max_members_per_group) return absl::OkStatus();
+  return MakeError(v1::GROUP_MAX_SIZE_REACHED, absl::StrCat("group ", name, " has ", members,
+                                                            " members, which is the maximum"));
+}
+
+absl::Status CheckLevelForMixedGroup(const std::string& name, const CoordinatorConfig& config) {
+  const FeatureLevel level = config.feature_level();
+  if (level >= kMixedGroupLevel) return absl::OkStatus();
   return MakeError(
-      v1::GROUP_MAX_SIZE_REACHED,
-      absl::StrCat("the metadata of the members of group ", name, " would have ", bytes,
-                   " bytes, but the maximum is ", config.max_classic_group_bytes,
-                   "; use fewer members, topics or assignment strategies"));
+      v1::INCONSISTENT_GROUP_PROTOCOL,
+      absl::StrCat("the members of group ", name,
+                   " use another group protocol. A group with both protocols needs feature level ",
+                   kMixedGroupLevel, ", but the cluster has level ", level,
+                   ". Run 'conclave cluster upgrade', or stop all members first"));
+}
+
+v1::JoinGroupResponse MemberIdRequired(const std::string& id) {
+  v1::JoinGroupResponse response;
+  *response.mutable_error() = ErrorFromStatus(
+      MakeError(v1::MEMBER_ID_REQUIRED, "join again with the member id of this response"));
+  response.set_member_id(id);
+  response.set_generation(-1);
+  return response;
 }
 
 }  // namespace conclave::group

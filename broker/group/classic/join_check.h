@@ -1,11 +1,13 @@
 #ifndef CONCLAVE_BROKER_GROUP_CLASSIC_JOIN_CHECK_H_
 #define CONCLAVE_BROKER_GROUP_CLASSIC_JOIN_CHECK_H_
 
+#include <cstddef>
 #include <string>
 
 #include "absl/status/statusor.h"
 #include "broker/group/classic_generation.h"
 #include "broker/group/coordinator_config.h"
+#include "broker/group/image.h"
 #include "conclave/v1/group.pb.h"
 
 namespace conclave::group {
@@ -21,6 +23,23 @@ absl::StatusOr<ClassicMember> MemberOfJoin(const v1::JoinGroupRequest& join,
 absl::Status CheckMemberFits(const std::string& name, const ClassicGeneration& group,
                              const std::string& protocol_type, const ClassicMember& member,
                              const std::string& known_id, const CoordinatorConfig& config);
+
+// Does the same for a group of type `consumer`. Its classic members must meet the same conditions,
+// because the group becomes a classic one when its other members have left.
+absl::Status CheckMemberFits(const std::string& name, const Group& group,
+                             const std::string& protocol_type, const ClassicMember& member,
+                             const std::string& known_id, const CoordinatorConfig& config);
+
+// Returns GROUP_MAX_SIZE_REACHED if a group with this number of members cannot accept another one.
+absl::Status CheckRoomForMember(const std::string& name, size_t members,
+                                const CoordinatorConfig& config);
+
+// Returns INCONSISTENT_GROUP_PROTOCOL if the feature level of the cluster does not allow members of
+// both protocols in one group.
+absl::Status CheckLevelForMixedGroup(const std::string& name, const CoordinatorConfig& config);
+
+// Returns the response that asks a new member to join again with the id `id` (KIP-394).
+v1::JoinGroupResponse MemberIdRequired(const std::string& id);
 
 }  // namespace conclave::group
 

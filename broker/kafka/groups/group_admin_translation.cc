@@ -17,6 +17,7 @@ namespace conclave::kafka {
 namespace {
 
 constexpr char kConsumerGroupType[] = "consumer";
+constexpr int8_t kClassicMemberType = 0;
 constexpr int8_t kConsumerMemberType = 1;
 
 std::string KafkaStateOf(const std::string& state) {
@@ -81,7 +82,7 @@ ConsumerGroupDescribeResponse::Member ConsumerMemberOf(const v1::MemberDescripti
           .subscribed_topic_regex = NullIfEmpty(member.topic_pattern()),
           .assignment = DescribedAssignment(member.assignment()),
           .target_assignment = DescribedAssignment(member.target()),
-          .member_type = kConsumerMemberType};
+          .member_type = member.is_classic() ? kClassicMemberType : kConsumerMemberType};
 }
 
 bool PassesFilter(const std::vector<std::string>& filter, const std::string& value) {

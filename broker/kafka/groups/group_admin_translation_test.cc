@@ -44,6 +44,15 @@ TEST(GroupAdminTranslation, ConsumerGroupDescribeDoesNotFindClassicGroups) {
   EXPECT_EQ(groups.at(2).members.at(0).assignment.topic_partitions.at(0).topic_name, "t");
 }
 
+TEST(GroupAdminTranslation, ConsumerGroupDescribeShowsTheProtocolOfEachMember) {
+  v1::DescribeGroupsResponse native = ThreeGroups();
+  native.mutable_groups(2)->add_members()->set_is_classic(true);
+  const ConsumerGroupDescribeRequest request{.group_ids = {"a", "b", "c"}};
+  const auto members = ToKafka(request, 1, native).groups.at(2).members;
+  EXPECT_EQ(members.at(0).member_type, 1);
+  EXPECT_EQ(members.at(1).member_type, 0);
+}
+
 TEST(GroupAdminTranslation, ListFiltersIgnoreCase) {
   v1::ListGroupsResponse native;
   native.add_groups()->set_state("empty");

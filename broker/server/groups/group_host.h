@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_BROKER_SERVER_GROUPS_GROUP_HOST_H_
 #define CONCLAVE_BROKER_SERVER_GROUPS_GROUP_HOST_H_
 
+#include <cstddef>
 #include <functional>
 #include <tuple>
 
@@ -35,6 +36,14 @@ class GroupHost final : public CoordinatorHost {
   const group::GroupImage& groups() const { return coordinator_.committed(); }
   // Adds the memory of all members to `usage`.
   void Measure(MemberMemory::Usage& usage) const;
+  // Returns the bytes that a message of KIP-848 can add by converting a classic group.
+  template <class Message>
+  size_t GrowthByConversion(const Message& message) const {
+    if (message.member_epoch() != group::kJoinEpoch) return 0;
+    const auto found = classic_.groups().find(message.group());
+    if (found == classic_.groups().end()) return 0;
+    return MemberMemory::GrowthByConversion(found->second.generation());
+  }
 
   // `Part` is the GroupCoordinator, the ClassicCoordinator or the HeartbeatAdapter.
   template <class Part = group::GroupCoordinator>

@@ -2,6 +2,7 @@
 
 #include <optional>
 
+#include "broker/group/classic/consumer_format.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/security/access/denied_items.h"
@@ -108,6 +109,18 @@ auto GroupPermissions::Screen(v1::ConsumerHeartbeatRequest& request) const
   return Screened<v1::ConsumerHeartbeatResponse>{
       false, [self = *this](v1::ConsumerHeartbeatResponse& response) {
         if (response.has_assignment()) self.Hide(*response.mutable_assignment());
+      }};
+}
+
+auto GroupPermissions::Screen(v1::SyncGroupRequest&) const
+    -> absl::StatusOr<Screened<v1::SyncGroupResponse>> {
+  // Otherwise a classic member could find out which topics exist by subscribing to them.
+  return Screened<v1::SyncGroupResponse>{
+      false, [self = *this](v1::SyncGroupResponse& response) {
+        if (!response.is_from_coordinator()) return;
+        response.set_assignment(group::FilterAssignment(
+            response.assignment(),
+            [&](const std::string& topic) { return self.MayDescribe(topic); }));
       }};
 }
 

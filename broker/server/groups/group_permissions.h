@@ -42,6 +42,7 @@ class GroupPermissions {
       v1::DeleteOffsetsRequest& request) const;
   absl::StatusOr<Screened<v1::ConsumerHeartbeatResponse>> Screen(
       v1::ConsumerHeartbeatRequest& request) const;
+  absl::StatusOr<Screened<v1::SyncGroupResponse>> Screen(v1::SyncGroupRequest& request) const;
 
   absl::Status CheckSubscription(
       const google::protobuf::RepeatedPtrField<std::string>& topics) const;

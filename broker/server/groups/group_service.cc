@@ -106,8 +106,11 @@ class GroupService::MemberStream : public MessageHandler<v1::MemberMessage> {
     // If the host does not exist any more, it has already ended this stream, so the message can be
     // dropped.
     const auto host = host_.lock();
+    if (host == nullptr) return;
+    allowed = service_.AdmitGrowth(host->GrowthByConversion(message), stream_->context());
+    if (!allowed.ok()) return End(allowed);
     if (message.has_subscription()) message.set_client_host(ClientHostOf(stream_->context()));
-    if (host != nullptr) host->Coordinator()->HandleMemberMessage(id_, message, host->Now());
+    host->Coordinator()->HandleMemberMessage(id_, message, host->Now());
   }
 
   void OnAclsChanged() override {
@@ -162,6 +165,7 @@ GroupService::GroupService(const BrokerConfig& config, const Random& random, Rep
       coordinators_(group::kGroups, std::bind_front(&GroupService::MakeHost, this), replicas,
                     controllers, executor_) {
   config_.self = replicas.self();
+  config_.feature_level = [&replicas] { return replicas.image().feature_level(); };
   config_.session_timeout_of_group = [&replicas](const std::string& group) {
     return SessionTimeoutOfGroup(replicas.image().ConfigsOfGroup(group));
   };
@@ -299,8 +303,10 @@ void GroupService::AddCall(MethodTable& table, const Method<Request, Response>& 
         const auto host = HostOf(request.group());
         if (!host.ok()) return respond(host.status());
         if constexpr (requires { MemberMemory::GrowthBy(request); }) {
-          const absl::Status room = AdmitGrowth(MemberMemory::GrowthBy(request), context);
-          if (!room.ok()) return respond(room);
+          size_t bytes = MemberMemory::GrowthBy(request);
+          if constexpr (requires { request.member_epoch(); })
+            bytes += (*host)->GrowthByConversion(request);
+          if (absl::Status room = AdmitGrowth(bytes, context); !room.ok()) return respond(room);
         }
         const group::RequestId id = NewRequest([answer](group::Reply reply) {
           if (!reply.status.ok()) return answer(reply.status);

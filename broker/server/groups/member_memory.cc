@@ -3,6 +3,7 @@
 #include <glog/logging.h>
 
 #include "absl/strings/str_cat.h"
+#include "broker/group/classic/consumer_format.h"
 #include "common/base/error/error.h"
 
 namespace conclave::broker {
@@ -21,23 +22,35 @@ size_t SubscriptionBytes(const Topics& topics, const std::string& pattern) {
   return bytes;
 }
 
+size_t BytesOfProtocols(const std::vector<group::MemberProtocol>& protocols) {
+  size_t bytes = 0;
+  for (const group::MemberProtocol& protocol : protocols)
+    bytes += kEntryBytes + protocol.name.size() + protocol.metadata.size();
+  return bytes;
+}
+
+// In a group of type `consumer`, the coordinator also keeps each topic of a classic member as an
+// entry. The names replace the second copy of the metadata, so only the entries are added.
+size_t BytesOfTopicEntries(const std::string& subscription) {
+  return kEntryBytes * group::MaxTopicsInSubscription(subscription);
+}
+
 }  // namespace
 
 void MemberMemory::Count(const group::Group& group, Usage& usage) {
   if (group.classic) Count(*group.classic, usage);
   for (const auto& [id, member] : group.members) {
-    if (const auto& sent = member.description)
-      usage[sent->client_host] += SubscriptionBytes(sent->topics, sent->topic_pattern);
+    const auto& sent = member.description;
+    if (!sent) continue;
+    usage[sent->client_host] += SubscriptionBytes(sent->topics, sent->topic_pattern);
+    if (sent->classic) usage[sent->client_host] += BytesOfProtocols(sent->classic->protocols);
   }
 }
 
 void MemberMemory::Count(const group::ClassicGeneration& generation, Usage& usage) {
   const auto leader = generation.members.find(generation.leader);
   for (const auto& [id, member] : generation.members) {
-    size_t& bytes = usage[member.client_host];
-    bytes += kMemberBytes;
-    for (const group::MemberProtocol& protocol : member.protocols)
-      bytes += kEntryBytes + protocol.name.size() + protocol.metadata.size();
+    usage[member.client_host] += kMemberBytes + BytesOfProtocols(member.protocols);
     // The leader has sent the assignments. A cleared one still has its memory.
     const auto& sender = leader == generation.members.end() ? member : leader->second;
     usage[sender.client_host] += member.assignment.capacity();
@@ -45,7 +58,9 @@ void MemberMemory::Count(const group::ClassicGeneration& generation, Usage& usag
 }
 
 size_t MemberMemory::GrowthBy(const v1::JoinGroupRequest& request) {
-  return kClassicCopies * (kMemberBytes + request.ByteSizeLong());
+  const size_t entries =
+      request.protocols().empty() ? 0 : BytesOfTopicEntries(request.protocols(0).metadata());
+  return kClassicCopies * (kMemberBytes + request.ByteSizeLong()) + entries;
 }
 
 size_t MemberMemory::GrowthBy(const v1::SyncGroupRequest& request) {
@@ -61,6 +76,15 @@ size_t MemberMemory::GrowthBy(const v1::ConsumerHeartbeatRequest& request) {
 size_t MemberMemory::GrowthBy(const v1::MemberMessage& message) {
   if (message.member_epoch() < 0 || !message.has_subscription()) return 0;
   return SubscriptionBytes(message.subscription().topics(), message.subscription().topic_pattern());
+}
+
+size_t MemberMemory::GrowthByConversion(const group::ClassicGeneration& generation) {
+  if (generation.protocol_type != group::kConsumerProtocolType) return 0;
+  size_t bytes = 0;
+  for (const auto& [id, member] : generation.members) {
+    if (!member.protocols.empty()) bytes += BytesOfTopicEntries(member.protocols.front().metadata);
+  }
+  return bytes;
 }
 
 absl::Status MemberMemory::Admit(const std::string& host, size_t bytes, MonotonicTime now) {

@@ -38,6 +38,8 @@ class MemberMemory {
   static size_t GrowthBy(const v1::SyncGroupRequest& request);
   static size_t GrowthBy(const v1::ConsumerHeartbeatRequest& request);
   static size_t GrowthBy(const v1::MemberMessage& message);
+  // Returns the bytes that a classic group can add when it changes to the type `consumer`.
+  static size_t GrowthByConversion(const group::ClassicGeneration& generation);
 
   // Returns OVERLOADED if the members on `host` may not grow by `bytes`.
   absl::Status Admit(const std::string& host, size_t bytes, MonotonicTime now);

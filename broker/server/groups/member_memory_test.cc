@@ -34,5 +34,22 @@ TEST(MemberMemoryTest, OnlyASubscriptionMakesAHeartbeatCount) {
   EXPECT_EQ(MemberMemory::GrowthBy(heartbeat), 0u);
 }
 
+TEST(MemberMemoryTest, AClassicMemberOfAConsumerGroupCountsWithItsMetadataAndItsTopics) {
+  // This subscription of version 0 has the topics "a" and "b".
+  const std::string subscription("\0\0\0\0\0\2\0\1a\0\1b\0\0\0\0", 16);
+  group::ClassicGeneration generation;
+  generation.protocol_type = "consumer";
+  generation.members["m"].protocols = {{"range", subscription}};
+  EXPECT_EQ(MemberMemory::GrowthByConversion(generation), 2u * 64);
+
+  group::Group mixed;
+  group::MemberDescription& member = mixed.members["m"].description.emplace();
+  member.topics = {"a", "b"};
+  member.classic = {group::GroupEpoch(1), {{"range", subscription}}};
+  MemberMemory::Usage usage;
+  MemberMemory::Count(mixed, usage);
+  EXPECT_EQ(usage[""], 1024u + 2 * (64 + 1) + 64 + 5 + 16);
+}
+
 }  // namespace
 }  // namespace conclave::broker
