@@ -96,6 +96,7 @@ Json ToJson(const v1::GroupDescription& group, const GroupProgress& progress) {
                  {"client_id", member.client_id()},
                  {"client_host", member.client_host()},
                  {"instance_id", member.instance_id()},
+                 {"is_classic", member.is_classic()},
                  {"partitions", partitions}});
   }
   return {{"group", group.group()},
@@ -130,6 +131,16 @@ std::string TypeText(const Group& group) {
   return absl::StrCat(group.type(), " (", Printable(group.protocol_type()), ")");
 }
 
+// Names the members that have not changed their protocol yet.
+void PrintClassicMembers(const v1::GroupDescription& group) {
+  if (group.type() == "classic") return;
+  std::string names;
+  for (const v1::MemberDescription& member : group.members()) {
+    if (member.is_classic()) absl::StrAppend(&names, "  ", Printable(member.member_id()), "\n");
+  }
+  if (!names.empty()) std::cout << "\nThese members still use the classic protocol:\n" << names;
+}
+
 void PrintGroup(const v1::GroupDescription& group, const GroupProgress& progress) {
   std::cout << "group " << Printable(group.group()) << ": " << group.state()
             << (group.type() == "classic" ? ", " + TypeText(group) + ", generation " : ", epoch ")
@@ -143,6 +154,7 @@ void PrintGroup(const v1::GroupDescription& group, const GroupProgress& progress
                     Joined(member.assignment()), Joined(member.revoking())});
   }
   PrintTable({"MEMBER", "CLIENT", "INSTANCE", "PARTITIONS", "REVOKING"}, rows);
+  PrintClassicMembers(group);
   std::cout << '\n';
   PrintProgress(progress);
 }

@@ -46,35 +46,47 @@ std::optional<Document> KeyToJson(const v1::GroupRecordKey& key) {
   return std::nullopt;
 }
 
-Document ToJson(const v1::GroupMemberValue& member) {
-  Document topics = Document::array();
-  for (const std::string& topic : member.topics()) topics.push_back(topic);
-  return {{"instance_id", member.instance_id()},
-          {"client_id", member.client_id()},
-          {"topics", topics},
-          {"assignor", member.assignor()},
-          {"rebalance_timeout_ms", member.rebalance_timeout_ms()},
-          {"session_timeout_ms", member.session_timeout_ms()},
-          {"topic_pattern", member.topic_pattern()},
-          {"client_host", member.client_host()},
-          {"rack_id", member.rack_id()},
-          {"polls", member.polls()}};
-}
-
-Document ToJson(const v1::ClassicMemberValue& member) {
+template <class Protocols>
+Document ProtocolsToJson(const Protocols& stored) {
   Document protocols = Document::array();
-  for (const auto& protocol : member.protocols()) {
+  for (const auto& protocol : stored) {
     protocols.push_back(
         {{"name", protocol.name()}, {"metadata_base64", absl::Base64Escape(protocol.metadata())}});
   }
-  return {{"member_id", member.member_id()},
-          {"instance_id", member.instance_id()},
-          {"client_id", member.client_id()},
-          {"client_host", member.client_host()},
-          {"rebalance_timeout_ms", member.rebalance_timeout_ms()},
-          {"session_timeout_ms", member.session_timeout_ms()},
-          {"protocols", protocols},
-          {"assignment_base64", absl::Base64Escape(member.assignment())}};
+  return protocols;
+}
+
+Document ToJson(const v1::GroupMemberValue& member) {
+  Document topics = Document::array();
+  for (const std::string& topic : member.topics()) topics.push_back(topic);
+  Document out = {{"instance_id", member.instance_id()},
+                  {"client_id", member.client_id()},
+                  {"topics", topics},
+                  {"assignor", member.assignor()},
+                  {"rebalance_timeout_ms", member.rebalance_timeout_ms()},
+                  {"session_timeout_ms", member.session_timeout_ms()},
+                  {"topic_pattern", member.topic_pattern()},
+                  {"client_host", member.client_host()},
+                  {"rack_id", member.rack_id()},
+                  {"polls", member.polls()}};
+  if (member.has_classic()) {
+    out["classic"] = {{"generation", member.classic().generation()},
+                      {"protocols", ProtocolsToJson(member.classic().protocols())}};
+  }
+  return out;
+}
+
+Document ToJson(const v1::ClassicMemberValue& member) {
+  Document out = {{"member_id", member.member_id()},
+                  {"instance_id", member.instance_id()},
+                  {"client_id", member.client_id()},
+                  {"client_host", member.client_host()},
+                  {"rebalance_timeout_ms", member.rebalance_timeout_ms()},
+                  {"session_timeout_ms", member.session_timeout_ms()},
+                  {"protocols", ProtocolsToJson(member.protocols())},
+                  {"assignment_base64", absl::Base64Escape(member.assignment())}};
+  if (member.has_own_generation()) out["own_generation"] = member.own_generation();
+  return out;
 }
 
 Document ToJson(const v1::ClassicGenerationValue& generation) {

@@ -81,6 +81,7 @@ export interface Member {
   instanceId: string;
   clientId: string;
   clientHost: string;
+  isClassic: boolean;
   assignment: { topic: string; partitions: number[] }[];
 }
 export interface PartitionLag {

@@ -18,6 +18,7 @@ import { ResetDialog } from "./reset_dialog";
 
 const keyOf = (row: { topic: string; partition: number }) => `${row.topic}/${row.partition}`;
 const nameOf = (member: Member) => visible(member.instanceId || member.clientId || member.memberId);
+const protocolOf = (member: Member) => (member.isClassic ? "classic" : "consumer");
 const lagTime = (ms?: number | string) => (Number(ms) === 0 ? "0 s" : duration(ms));
 
 function Partitions({ group }: { group: GroupReading }) {
@@ -88,6 +89,7 @@ function Members({ members }: { members: Member[] }) {
   const columns: Column<Member>[] = [
     { title: "Client", order: nameOf, cell: (member) => <span className="name">{nameOf(member)}</span> },
     { title: "Host", order: (member) => member.clientHost, cell: (member) => member.clientHost },
+    { title: "Protocol", order: protocolOf, cell: protocolOf, isMinor: true },
     {
       title: "Member id",
       cell: (member) => <span className="mono muted wraps">{visible(member.memberId)}</span>,
