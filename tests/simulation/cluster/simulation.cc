@@ -192,7 +192,7 @@ class Run : private control_sim::ControlPlane::Observer {
     }
     if (swarm_.cluster.has_kafka_listeners) {
       kafka_.emplace(cluster_, random_.Fork("kafka"), recorder_, result_.coverage, kTopic,
-                     swarm_.partitions);
+                     swarm_.partitions, swarm_.migrates_group);
       for (const std::string& name : kafka_->Names()) clients_.push_back(name);
     }
     if (swarm_.between_removals) {

@@ -39,6 +39,8 @@ constexpr std::pair<const char*, uint64_t> kFloors[] = {
     {"Kafka commits acknowledged", 400},
     {"classic assignments", 30},
     {"partitions assigned by heartbeats", 20},
+    {"classic joins of mixed groups", 16},
+    {"returns to classic groups", 2},
     {"commits of native", 40},
     {"commits of kafka-v1", 20},
     {"commits of kafka-v2", 20},

@@ -157,6 +157,8 @@ Swarm Swarm::Draw(Random random) {
   DrawUpgrade(random.Fork("upgrade"), swarm);
   swarm.has_lasting_fault = random.Fork("lasting fault").Chance(0.4);
   swarm.cluster.has_kafka_listeners = random.Fork("kafka").Chance(0.35);
+  swarm.migrates_group =
+      swarm.cluster.release.highest_level >= kSettingsLevel && random.Fork("migration").Chance(0.5);
   DrawTransactions(random.Fork("transactions"), swarm);
   DrawBalance(random.Fork("balancer"), swarm);
   swarm.changes_settings = random.Fork("settings").Chance(0.25);

@@ -44,6 +44,8 @@ struct Swarm {
   bool checks_order = false;
   // Whether clients run transactions; see TransactionWorkload.
   bool has_transactions = false;
+  // Whether the Kafka clients have a group whose members change their protocol.
+  bool migrates_group = false;
   // Whether one more fault follows and lasts until the clients have made progress; see
   // LastingFault.
   bool has_lasting_fault = false;

@@ -8,6 +8,7 @@ namespace conclave::cluster_sim {
 namespace {
 
 constexpr int kKafkaMembers = 2;
+constexpr int kMigratingMembers = 3;
 
 template <class Member>
 bool IsGroupSettled(const GroupLedger& ledger, const std::deque<Member>& members) {
@@ -19,9 +20,11 @@ bool IsGroupSettled(const GroupLedger& ledger, const std::deque<Member>& members
 }  // namespace
 
 KafkaWorkload::KafkaWorkload(Cluster& cluster, const Random& random, Recorder& recorder,
-                             Coverage& coverage, const std::string& topic, int partitions)
+                             Coverage& coverage, const std::string& topic, int partitions,
+                             bool migrates)
     : classic_ledger_("classic", partitions, coverage),
-      polling_ledger_("polling", partitions, coverage) {
+      polling_ledger_("polling", partitions, coverage),
+      migrating_ledger_("migrating", partitions, coverage) {
   const auto client = [&](const char* kind, int number) -> KafkaClient& {
     return clients_.emplace_back(cluster, random, absl::StrCat(kind, "-", number), topic);
   };
@@ -33,6 +36,9 @@ KafkaWorkload::KafkaWorkload(Cluster& cluster, const Random& random, Recorder& r
     classic_members_.emplace_back(client("classic-member", i), classic_ledger_, assignments_);
     polling_members_.emplace_back(client("polling-member", i), polling_ledger_, owners_);
   }
+  for (int i = 0; migrates && i < kMigratingMembers; ++i)
+    migrating_members_.emplace_back(client("migrating-member", i), migrating_ledger_,
+                                    migrating_owners_);
 }
 
 KafkaWorkload::~KafkaWorkload() {
@@ -49,6 +55,7 @@ void KafkaWorkload::Stop() {
   for (KafkaProducer& producer : producers_) producer.Stop();
   for (ClassicKafkaMember& member : classic_members_) member.Calm();
   for (PollingKafkaMember& member : polling_members_) member.Calm();
+  for (MigratingKafkaMember& member : migrating_members_) member.Calm();
 }
 
 std::string KafkaWorkload::WhatIsLeft() {
@@ -57,6 +64,8 @@ std::string KafkaWorkload::WhatIsLeft() {
   if (!IsGroupSettled(classic_ledger_, classic_members_)) return "the classic group is not stable";
   if (!IsGroupSettled(polling_ledger_, polling_members_))
     return "the group of KIP-848 is not stable";
+  if (!migrating_members_.empty() && !IsGroupSettled(migrating_ledger_, migrating_members_))
+    return "the group that changes its protocol is not stable";
   return "";
 }
 

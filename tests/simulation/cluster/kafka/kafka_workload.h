@@ -13,6 +13,7 @@
 #include "tests/simulation/cluster/kafka/kafka_client.h"
 #include "tests/simulation/cluster/kafka/kafka_consumer.h"
 #include "tests/simulation/cluster/kafka/kafka_producer.h"
+#include "tests/simulation/cluster/kafka/migrating_member.h"
 #include "tests/simulation/cluster/kafka/polling_member.h"
 #include "tests/simulation/cluster/recorder.h"
 
@@ -22,9 +23,10 @@ namespace conclave::cluster_sim {
 // a group of KIP-848. They start at once. The topic must keep all its records.
 class KafkaWorkload {
  public:
-  // The references must outlive this object.
+  // The references must outlive this object. `migrates` adds a group whose members change their
+  // protocol.
   KafkaWorkload(Cluster& cluster, const Random& random, Recorder& recorder, Coverage& coverage,
-                const std::string& topic, int partitions);
+                const std::string& topic, int partitions, bool migrates);
   ~KafkaWorkload();
 
   // The names of the clients' machines.
@@ -38,12 +40,15 @@ class KafkaWorkload {
   std::deque<KafkaClient> clients_;
   GroupLedger classic_ledger_;
   GroupLedger polling_ledger_;
+  GroupLedger migrating_ledger_;
   ClassicKafkaMember::Assignments assignments_;
-  PollingKafkaMember::Owners owners_;
+  PartitionLease::Owners owners_;
+  PartitionLease::Owners migrating_owners_;
   std::deque<KafkaProducer> producers_;
   std::deque<KafkaConsumer> consumers_;
   std::deque<ClassicKafkaMember> classic_members_;
   std::deque<PollingKafkaMember> polling_members_;
+  std::deque<MigratingKafkaMember> migrating_members_;
 };
 
 }  // namespace conclave::cluster_sim

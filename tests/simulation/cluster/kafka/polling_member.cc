@@ -19,15 +19,18 @@ std::vector<kafka::ErrorCode> PollingErrors() {
 
 }  // namespace
 
-PollingKafkaMember::PollingKafkaMember(KafkaClient& client, GroupLedger& ledger, Owners& owners)
+PollingKafkaMember::PollingKafkaMember(KafkaClient& client, GroupLedger& ledger,
+                                       PartitionLease::Owners& owners, bool* uses_classic)
     : client_(client),
       ledger_(ledger),
-      owners_(owners),
+      lease_(client, owners),
+      uses_classic_(uses_classic),
       id_(absl::StrCat(client.random().Next())),
       running_(Run()) {}
 
 Future<bool> PollingKafkaMember::Run() {
   for (;;) {
+    while (uses_classic_ != nullptr && *uses_classic_) co_await client_.Pause(1'000);
     while (coordinator_.empty()) {
       auto finding = client_.FindCoordinator(ledger_.group());
       coordinator_ = co_await finding;
@@ -37,9 +40,12 @@ Future<bool> PollingKafkaMember::Run() {
       coordinator_.clear();
       continue;
     }
-    auto committing = ledger_.CommitAndCheck(client_, coordinator_, id_, epoch_, owned_);
+    auto committing = ledger_.CommitAndCheck(client_, coordinator_, id_, epoch_, owned());
     co_await committing;
-    if (!is_calm_ && client_.random().Chance(0.04)) co_await LeaveOrCrash();
+    if (!is_calm_ && client_.random().Chance(uses_classic_ == nullptr ? 0.04 : 0.25)) {
+      co_await LeaveOrCrash();
+      if (uses_classic_ != nullptr) *uses_classic_ = true;
+    }
     co_await client_.Pause(must_report_ ? 50 : 1'500);
   }
   co_return true;
@@ -56,8 +62,8 @@ kafka::ConsumerGroupHeartbeatRequest PollingKafkaMember::NextHeartbeat() const {
   }
   if (!must_send_all_ && !must_report_) return request;
   request.topic_partitions.emplace();
-  if (!owned_.empty()) request.topic_partitions->emplace_back().topic_id = client_.topic_id();
-  for (const auto& entry : owned_)
+  if (!owned().empty()) request.topic_partitions->emplace_back().topic_id = client_.topic_id();
+  for (const auto& entry : owned())
     request.topic_partitions->back().partitions.push_back(entry.first);
   return request;
 }
@@ -75,7 +81,7 @@ Future<bool> PollingKafkaMember::Heartbeat() {
   }
   if (code != kafka::ErrorCode::kNone) co_return false;
   epoch_ = response->member_epoch;
-  safe_until_ = sent_at + kSafeSpan;
+  lease_.SetSafeUntil(sent_at + kSafeSpan);
   must_report_ = false;
   if (response->assignment) Adopt(*response->assignment);
   co_return true;
@@ -87,31 +93,13 @@ void PollingKafkaMember::Adopt(
   for (const auto& topic : assignment.topic_partitions) {
     assigned.insert(topic.partitions.begin(), topic.partitions.end());
   }
-  for (const auto& [index, number] : GroupLedger::Owned(owned_)) {
-    if (!assigned.contains(index)) GiveUp(index);
-  }
-  for (const int32_t index : assigned) {
-    Ownership& ownership = owners_[index];
-    if (ownership.owner == this) continue;
-    if (ownership.owner != nullptr && client_.Now() < ownership.owner->safe_until_) {
-      return client_.cluster().Break(absl::StrCat(client_.host().name(), " got partition ", index,
-                                                  ", which another Kafka member still owns"));
-    }
-    ownership.owner = this;
-    owned_[index] = ++ownership.number;
-    must_report_ = true;
-    ledger_.coverage().Count("partitions assigned by heartbeats");
-  }
-}
-
-void PollingKafkaMember::GiveUp(int32_t partition) {
-  owned_.erase(partition);
-  if (owners_[partition].owner == this) owners_[partition].owner = nullptr;
-  must_report_ = true;
+  const PartitionLease::Changes changes = lease_.Adopt(assigned);
+  must_report_ = changes.revoked + changes.added > 0;
+  ledger_.coverage().Count("partitions assigned by heartbeats", changes.added);
 }
 
 void PollingKafkaMember::StartAgain() {
-  while (!owned_.empty()) GiveUp(owned_.begin()->first);
+  if (lease_.Adopt({}).revoked > 0) must_report_ = true;
   epoch_ = 0;
   must_send_all_ = true;
 }
