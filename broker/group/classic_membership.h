@@ -30,6 +30,8 @@ class ClassicMembership {
   virtual void Tick(Now now) = 0;
   // These topics were created or deleted, or have more partitions.
   virtual void TopicsChanged(const std::set<std::string>& topics, Now now) = 0;
+  // Removes all members of a group. They lose their partitions without a commit, and join again.
+  virtual void RemoveAllMembers(const std::string& group, const std::string& reason, Now now) = 0;
 
   // --- Changes of the protocol ---
 

@@ -564,6 +564,8 @@ void ReplicaSet::ApplyRetention() {
       [this](Replica& replica) {
         // The settings of an unconfirmed leader may be outdated.
         if (!has_roles_ || replica.leader() == nullptr || !lease_.Holds(replica)) return true;
+        // Nobody can correct the settings of a deleted topic.
+        if (image_.FindVisibleTopic(replica.id().topic) == nullptr) return true;
         ReplicaHandle(pending_, &replica)->ApplyRetention();
         return true;
       },

@@ -21,7 +21,6 @@
 #include "controller/core/topics/partition_creation.h"
 #include "controller/core/topics/topic_changes.h"
 #include "controller/core/topics/topic_deletion.h"
-#include "controller/core/topics/topic_purge.h"
 #include "controller/core/topics/topic_undeletion.h"
 
 namespace conclave::controller {
@@ -394,10 +393,11 @@ absl::StatusOr<Change<v1::AllocateProducerIdsResponse>> ControllerCore::Allocate
 }
 
 absl::StatusOr<Change<v1::CreateTopicsResponse>> ControllerCore::CreateTopics(
-    const v1::CreateTopicsRequest& request, Requester requester, Now now) {
+    const v1::CreateTopicsRequest& request, Requester requester, Now now,
+    const MayPurge& may_purge) {
   RETURN_IF_ERROR(CheckActive());
   auto change = controller::CreateTopics(speculative_, reports_, request, requester, random_, now);
-  PurgeForNewPartitions(speculative_, now, change.batches);
+  PurgeForNewPartitions(speculative_, may_purge, now, change.batches);
   return change;
 }
 
@@ -414,11 +414,11 @@ absl::StatusOr<Change<v1::UndeleteTopicResponse>> ControllerCore::UndeleteTopic(
 }
 
 absl::StatusOr<Change<v1::CreatePartitionsResponse>> ControllerCore::CreatePartitions(
-    const v1::CreatePartitionsRequest& request, Now now) {
+    const v1::CreatePartitionsRequest& request, Now now, const MayPurge& may_purge) {
   RETURN_IF_ERROR(CheckActive());
   ASSIGN_OR_RETURN(auto change,
                    controller::CreatePartitions(speculative_, reports_, request, random_, now));
-  PurgeForNewPartitions(speculative_, now, change.batches);
+  PurgeForNewPartitions(speculative_, may_purge, now, change.batches);
   return change;
 }
 

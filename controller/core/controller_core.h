@@ -21,6 +21,7 @@
 #include "controller/core/leadership/leader_balance.h"
 #include "controller/core/leadership/leadership_plan.h"
 #include "controller/core/topics/topic_creation.h"
+#include "controller/core/topics/topic_purge.h"
 
 namespace conclave::controller {
 
@@ -139,13 +140,14 @@ class ControllerCore {
   absl::StatusOr<Change<v1::AllocateProducerIdsResponse>> AllocateProducerIds(
       const v1::AllocateProducerIdsRequest& request, Now now);
   absl::StatusOr<Change<v1::CreateTopicsResponse>> CreateTopics(
-      const v1::CreateTopicsRequest& request, Requester requester, Now now);
+      const v1::CreateTopicsRequest& request, Requester requester, Now now,
+      const MayPurge& may_purge = MayPurgeAll);
   absl::StatusOr<Change<v1::DeleteTopicsResponse>> DeleteTopics(
       const v1::DeleteTopicsRequest& request, Requester requester, Now now);
   absl::StatusOr<Change<v1::UndeleteTopicResponse>> UndeleteTopic(
       const v1::UndeleteTopicRequest& request, Now now);
   absl::StatusOr<Change<v1::CreatePartitionsResponse>> CreatePartitions(
-      const v1::CreatePartitionsRequest& request, Now now);
+      const v1::CreatePartitionsRequest& request, Now now, const MayPurge& may_purge = MayPurgeAll);
   absl::StatusOr<Change<v1::ReassignPartitionsResponse>> ReassignPartitions(
       const v1::ReassignPartitionsRequest& request, Now now);
   absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterConfigs(

@@ -56,6 +56,19 @@ void LogVoters(const raft::Entry& entry) {
                });
 }
 
+// `image` is the metadata before the batch.
+void LogPurges(const MetadataImage& image, const v1::MetadataBatch& batch) {
+  for (const v1::MetadataRecord& record : batch.records()) {
+    if (record.remove_topic().reason().empty()) continue;
+    const Topic* topic =
+        image.FindTopic(TopicId::FromBytes(record.remove_topic().topic_id()).value_or(TopicId()));
+    if (topic == nullptr) continue;
+    LOG(INFO) << "the cluster has purged the deleted topic "
+              << (topic->deletion ? topic->deletion->name : topic->name) << " with the id "
+              << topic->id << ", because " << record.remove_topic().reason();
+  }
+}
+
 }  // namespace
 
 ControllerNode::ControllerNode(const ControllerConfig& config, const Identity& identity,
@@ -181,6 +194,7 @@ void ControllerNode::OnCommitted(const std::vector<raft::Entry>& entries) {
     if (!committed.ok()) return Fail(committed.status());
     const v1::MetadataBatch& batch = committed->batch();
     if (core_.active()) elections_.Count(core_.committed(), batch);
+    if (core_.active()) LogPurges(core_.committed(), batch);
     const MetadataPosition position{entry.index, entry.term};
     absl::Status applied = CheckLevel(batch, core_.committed().feature_level());
     if (applied.ok()) applied = core_.Committed(position, batch);

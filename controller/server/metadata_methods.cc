@@ -21,10 +21,17 @@ namespace conclave::controller {
 
 namespace {
 
+MayPurge MayPurgeWith(Permissions& permissions) {
+  return [&permissions](const std::string& name) {
+    return permissions.Allows(v1::ACL_OPERATION_DELETE, v1::RESOURCE_TYPE_TOPIC, name);
+  };
+}
+
 void AddAdminMethods(MethodRegistrar& methods, ControllerCore& core) {
-  methods.AddChange(admin_methods::kCreateTopics, [&core](const auto& request, Now now) {
-    return core.CreateTopics(request, Requester::kUser, now);
-  });
+  methods.AddChange(
+      admin_methods::kCreateTopics, [&core](const auto& request, Now now, Permissions& client) {
+        return core.CreateTopics(request, Requester::kUser, now, MayPurgeWith(client));
+      });
   methods.AddChange(controller_methods::kCreateInternalTopics,
                     [&core](const auto& request, Now now) {
                       return core.CreateTopics(request, Requester::kCluster, now);
@@ -37,9 +44,10 @@ void AddAdminMethods(MethodRegistrar& methods, ControllerCore& core) {
   });
   methods.AddRead(admin_methods::kListDeletedTopics,
                   [&core](const auto&) { return ListDeletedTopics(core.committed()); });
-  methods.AddChange(admin_methods::kCreatePartitions, [&core](const auto& request, Now now) {
-    return core.CreatePartitions(request, now);
-  });
+  methods.AddChange(admin_methods::kCreatePartitions,
+                    [&core](const auto& request, Now now, Permissions& client) {
+                      return core.CreatePartitions(request, now, MayPurgeWith(client));
+                    });
   methods.AddChange(admin_methods::kReassignPartitions, [&core](const auto& request, Now now) {
     return core.ReassignPartitions(request, now);
   });

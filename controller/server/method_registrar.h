@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <string>
+#include <type_traits>
 #include <utility>
 
 #include "absl/status/statusor.h"
@@ -33,9 +34,9 @@ class MethodRegistrar {
 
   MethodRegistrar(MethodTable& table, LeaderRole& leader) : table_(table), leader_(leader) {}
 
-  // Adds a method that changes metadata. `handle` takes the request and the time, and returns an
-  // absl::StatusOr<Change<Response>>. It is called only if this controller is active and not
-  // overloaded.
+  // Adds a method that changes metadata. `handle` takes the request, the time and optionally the
+  // client's Permissions, and returns an absl::StatusOr<Change<Response>>. It is called only if
+  // this controller is active and not overloaded.
   template <class Request, class Response, class Handle>
   void AddChange(const Method<Request, Response>& method, Handle handle) {
     constexpr bool kChecksItems =
@@ -49,11 +50,12 @@ class MethodRegistrar {
         const Screened<Response> screened =
             ScreenTopics(leader.core().speculative(), permissions, request);
         absl::StatusOr<Change<Response>> change = Change<Response>();
-        if (!screened.denies_all) change = handle(request, leader.Now());
+        if (!screened.denies_all) change = Invoke(handle, request, leader.Now(), permissions);
         if (change.ok() && screened.add_denials) screened.add_denials(change->response);
         return ToAnyChange(std::move(change));
       } else {
-        absl::StatusOr<Change<Response>> change = handle(request, leader.Now());
+        absl::StatusOr<Change<Response>> change =
+            Invoke(handle, request, leader.Now(), permissions);
         if constexpr (requires { HideNamedTopics(permissions, change->response); }) {
           if (change.ok()) HideNamedTopics(permissions, change->response);
         }
@@ -95,6 +97,16 @@ class MethodRegistrar {
   }
 
  private:
+  template <class Handle, class Request>
+  static auto Invoke(const Handle& handle, const Request& request, Now now,
+                     Permissions& permissions) {
+    if constexpr (std::is_invocable_v<Handle, const Request&, Now, Permissions&>) {
+      return handle(request, now, permissions);
+    } else {
+      return handle(request, now);
+    }
+  }
+
   // Ends the process if the controller cannot check the callers as the .proto file declares it.
   static void CheckDeclaration(const AnyMethod& method, bool checks_items);
   void AddAny(const AnyMethod& method, Callers callers, AnyHandler handle);

@@ -10,6 +10,7 @@
 #include "common/base/error/status_macros.h"
 #include "common/data/config/broker_config.h"
 #include "common/data/config/cluster_settings.h"
+#include "common/data/config/deleted_topic_policy.h"
 #include "common/data/config/retention_changes.h"
 #include "common/data/config/topic_defaults.h"
 #include "common/data/config/units.h"
@@ -17,6 +18,7 @@
 #include "common/data/metadata/topic_name.h"
 #include "controller/core/base/batch_builder.h"
 #include "controller/core/base/config_changes.h"
+#include "controller/core/base/deleted_topics.h"
 #include "controller/core/topics/topic_changes.h"
 
 namespace conclave::controller {
@@ -89,6 +91,17 @@ void AddDeletedOffsets(const MetadataImage& image, const ConfigMap& before, cons
                    DurationWithUnit(retention.milliseconds()), " (offsets.retention.minutes)"));
 }
 
+void AddPurgedTopics(const MetadataImage& image, const ConfigMap& before, const ConfigMap& after,
+                     v1::AlterConfigsResponse& response) {
+  if (!DeletedTopicPolicy::Of(before).KeepsMoreThan(DeletedTopicPolicy::Of(after))) return;
+  for (const auto& [name, ids] : DeletedTopicsByName(image)) {
+    v1::AddedDeletion& deletion = *response.add_deletions();
+    deletion.set_topic(name);
+    deletion.set_effect(
+        "The cluster would purge deleted topics earlier, so that they cannot be undeleted");
+  }
+}
+
 absl::Status CheckDeletions(const ConfigMap& before, const v1::AlterConfigsRequest& request,
                             const v1::AlterConfigsResponse& response) {
   const int count = response.deletions_size();
@@ -130,6 +143,7 @@ absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterBrokerConfigs(
   const ConfigMap inherited = name.empty() ? ConfigMap() : image.ClusterConfigs();
   AddDeletedOffsets(image, WithDefaults(before, inherited), WithDefaults(after, inherited),
                     change.response);
+  AddPurgedTopics(image, before, after, change.response);
   RETURN_IF_ERROR(CheckDeletions(before, request, change.response));
   auto records = ConfigRecords(v1::CONFIG_RESOURCE_BROKER, name, before, after);
   if (request.validate_only() || records.empty()) return change;

@@ -140,6 +140,18 @@ TEST_F(ClusterChangesTest, TheErrorNamesTheFirstWrongKeyInAlphabeticalOrder) {
   EXPECT_THAT(Describe(Alter(changes).status()), testing::HasSubstr("wrong.a"));
 }
 
+TEST_F(ClusterChangesTest, AnEarlierPurgeOfDeletedTopicsNeedsAConsent) {
+  Create("t", {{1}});
+  ASSERT_EQ(CodeOf({{"deleted.topic.retention.ms", "30m"}}), v1::NONE);
+  v1::DeleteTopicsRequest request;
+  request.add_names("t");
+  Do(core.DeleteTopics(request, Requester::kUser, now));
+  EXPECT_EQ(CodeOf({{"deleted.topic.retention.ms", "2h"}}), v1::NONE);
+  EXPECT_EQ(CodeOf({{"deleted.topic.retention.ms", ""}}), v1::POLICY_VIOLATION);
+  EXPECT_EQ(CodeOf({{"deleted.topic.free.bytes.min", "2GiB"}}), v1::POLICY_VIOLATION);
+  EXPECT_EQ(CodeOf({{"deleted.topic.partitions.kept", "1"}}), v1::POLICY_VIOLATION);
+}
+
 TEST_F(ClusterChangesTest, AShorterRetentionOfOffsetsNeedsAConsent) {
   CreateWithDefaults("__consumer_offsets", Requester::kCluster);
   EXPECT_EQ(CodeOf({{"offsets.retention.minutes", "30d"}}), v1::NONE);

@@ -397,6 +397,19 @@ class ViewsTest(BrowserTest):
         self.page.confirm("Purge topic")
         self.assertNotIn("restored", self.cluster.must("topic", "list", "--deleted"))
 
+    def test_the_reads_of_the_console_do_not_count_as_consumed(self):
+        api = Api(self.console.url)
+        self.cluster.must("topic", "create", "watched")
+        self.produce("watched", [{"value": "v"}])
+
+        def consumed_bytes():
+            return int(api.call("GetTopicUsage", {"topic": "watched"})[1]["topics"][0]["traffic"].get("sentBytes", 0))
+        request = {"topic": "watched", "ranges": [{"end": 1}], "maxRecords": 1, "maxFieldBytes": 100, "maxFetchBytes": 1000}
+        self.assertEqual(len(api.call("ReadRecords", request)[1]["ranges"][0]["records"]), 1)
+        self.assertEqual(consumed_bytes(), 0)
+        self.cluster.must("consume", "watched", "--from-beginning", "--exit-at-end")
+        self.assertGreater(consumed_bytes(), 0)
+
     def test_a_change_never_hits_a_later_topic_with_the_same_name(self):
         api = Api(self.console.url)
         self.cluster.must("topic", "create", "reborn")

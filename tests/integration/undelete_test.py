@@ -69,7 +69,7 @@ class UndeleteTest(unittest.TestCase):
             self.create("brief", ["a"])
             self.cluster.must("topic", "delete", "brief")
             self.assertEqual(len(self.deleted("brief")), 1)
-            self.cluster.must("config", "set", f"{key}={value}")
+            self.cluster.must("config", "set", f"{key}={value}", "--allow-deletion")
             wait_until(lambda: not self.deleted("brief"), "the cluster has purged the topic")
             self.cluster.must("config", "set", f"{key}={usual}")
             self.assertIn("purged", self.run_command("topic", "undelete", "brief").stderr)

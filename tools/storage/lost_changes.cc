@@ -16,7 +16,8 @@
 namespace conclave::tools {
 namespace {
 
-TopicId IdOf(const v1::TopicDescription& topic) {
+template <class Described>
+TopicId IdOf(const Described& topic) {
   return TopicId::FromBytes(topic.topic_id()).value_or(TopicId());
 }
 
@@ -60,9 +61,26 @@ std::string CommandsToKeepDefaults(const MetadataImage& stored, BrokerId broker,
                       absl::StrJoin(needed, " ", absl::PairFormatter("=")), "\n");
 }
 
+std::string CommandsToUndelete(const MetadataImage& stored,
+                               const v1::ListDeletedTopicsResponse& deleted) {
+  std::string commands;
+  for (const v1::DeletedTopic& topic : deleted.topics()) {
+    const Topic* known = stored.FindVisibleTopic(IdOf(topic));
+    if (known == nullptr) continue;
+    absl::StrAppend(&commands, "  conclave topic undelete ", topic.name(),
+                    " --id=", known->id.ToString(), " --as=", known->name, "\n");
+  }
+  return commands;
+}
+
 std::string UnassignedReplicas(const MetadataImage& stored, BrokerId broker,
-                               const v1::DescribeTopicsResponse& topics) {
+                               const v1::DescribeTopicsResponse& topics,
+                               const v1::ListDeletedTopicsResponse& deleted) {
   std::set<PartitionId> unassigned = stored.PartitionsOn(broker);
+  for (const v1::DeletedTopic& topic : deleted.topics()) {
+    for (int32_t i = 0; i < topic.partitions(); ++i)
+      unassigned.erase({IdOf(topic), PartitionIndex(i)});
+  }
   for (const v1::TopicDescription& topic : topics.topics()) {
     for (const v1::PartitionDescription& partition : topic.partitions()) {
       if (std::ranges::count(partition.replicas(), broker.value(), &v1::Replica::broker_id) > 0) {

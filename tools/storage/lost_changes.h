@@ -23,9 +23,14 @@ std::string CommandsToKeepDefaults(const MetadataImage& stored, BrokerId broker,
                                    const v1::DescribeSettingsResponse& settings);
 
 // Returns one line for each topic with replicas on `broker` that the controllers do not assign to
-// it.
+// it. It leaves out the `deleted` topics, which the controllers still keep.
 std::string UnassignedReplicas(const MetadataImage& stored, BrokerId broker,
-                               const v1::DescribeTopicsResponse& topics);
+                               const v1::DescribeTopicsResponse& topics,
+                               const v1::ListDeletedTopicsResponse& deleted = {});
+
+// Returns the commands that bring back the topics which only the controllers regard as deleted.
+std::string CommandsToUndelete(const MetadataImage& stored,
+                               const v1::ListDeletedTopicsResponse& deleted);
 
 }  // namespace conclave::tools
 

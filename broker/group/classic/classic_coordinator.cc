@@ -261,6 +261,14 @@ void ClassicCoordinator::TopicsChanged(const std::set<std::string>& topics, Now 
   AssignNewPartitions(&topics, now);
 }
 
+void ClassicCoordinator::RemoveAllMembers(const std::string& group, const std::string& reason,
+                                          Now now) {
+  const auto found = groups_.find(group);
+  if (found == groups_.end()) return;
+  found->second.RemoveAll(reason, now.mono);
+  ApplyEffects(group, now);
+}
+
 // The leader of a group normally watches the topics. After a restart, a static leader without
 // KIP-814 does not know that it leads (KAFKA-13435).
 void ClassicCoordinator::AssignNewPartitions(const std::set<std::string>* only, Now now) {

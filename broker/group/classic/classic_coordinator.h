@@ -44,6 +44,7 @@ class ClassicCoordinator final : public ClassicMembership {
   void AppendFailed(AppendTicket ticket, const absl::Status& why, Now now) override;
   void Tick(Now now) override;
   void TopicsChanged(const std::set<std::string>& topics, Now now) override;
+  void RemoveAllMembers(const std::string& group, const std::string& reason, Now now) override;
   absl::Status ConvertToConsumer(const std::string& group, const std::string& instance_id,
                                  Now now) override;
   void MaybeConvertToClassic(const std::string& group, Now now) override;

@@ -179,6 +179,17 @@ TEST_F(StaticConsumerTest, OtherTopicsStartARebalance) {
   EXPECT_EQ(Restart("u").generation(), 2);
 }
 
+TEST_F(StaticConsumerTest, AMemberThatReadASuccessorCannotOverwriteTheOffsetsOfAnUndeletedTopic) {
+  const PartitionId old = P("t", 0);
+  ASSERT_EQ(CommitResult(Commit("g", a, 1, old, 5)), v1::NONE);
+  SetTopic("t", 2, /*incarnation=*/2);
+  EXPECT_EQ(CommitResult(Commit("g", a, 1, P("t", 0), 12)), v1::NONE);
+  SetTopic("t", 2, /*incarnation=*/1);
+  EXPECT_NE(CommitResult(Commit("g", a, 1, old, 12)), v1::NONE);
+  EXPECT_EQ(Heartbeat(a, 1, "one"), v1::UNKNOWN_MEMBER_ID);
+  EXPECT_EQ(Fetched(Fetch("g", {old})), 5);
+}
+
 TEST_F(StaticConsumerTest, NewPartitionsStartARebalance) {
   a = Restart("t").member_id();
   FailOver();

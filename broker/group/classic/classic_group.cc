@@ -378,6 +378,12 @@ void ClassicGroup::Leave(RequestId request, const v1::LeaveGroupRequest& leave, 
   effects_.replies.push_back({request, absl::OkStatus(), std::move(response)});
 }
 
+void ClassicGroup::RemoveAll(const std::string& reason, MonotonicTime now) {
+  if (sessions_.empty()) return;
+  while (!sessions_.empty()) Remove(std::string(sessions_.begin()->first), reason);
+  Rebalance("all members were removed", now);
+}
+
 absl::Status ClassicGroup::RemoveLeaver(const v1::LeaveGroupRequest::Member& leaver) {
   if (pending_ids_.erase(leaver.member_id()) > 0) return absl::OkStatus();
   const std::string id =

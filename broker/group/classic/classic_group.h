@@ -46,6 +46,7 @@ class ClassicGroup {
   absl::Status Heartbeat(const v1::ClassicHeartbeatRequest& heartbeat, MonotonicTime now);
   absl::Status AdmitCommit(const v1::CommitOffsetsRequest& commit, MonotonicTime now);
   void Leave(RequestId request, const v1::LeaveGroupRequest& leave, MonotonicTime now);
+  void RemoveAll(const std::string& reason, MonotonicTime now);
 
   // Starts a rebalance unless one is running, and ends its first phase if it can.
   void Rebalance(const std::string& reason, MonotonicTime now);

@@ -69,6 +69,7 @@ void NameAndHide(v1::TransactionDescription& description, const MetadataImage& i
   security::EraseIf(*description.mutable_partitions(), [&](v1::TransactionPartition& partition) {
     const Topic* topic = image.FindVisibleTopic(*TopicId::FromBytes(partition.topic_id()));
     if (topic != nullptr) partition.set_topic(topic->name);
+    has_hidden = has_hidden || topic == nullptr;
     return topic == nullptr || hides(v1::RESOURCE_TYPE_TOPIC, topic->name);
   });
   security::EraseIf(*description.mutable_groups(), [&](const std::string& group) {

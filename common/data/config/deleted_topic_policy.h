@@ -20,10 +20,16 @@ struct DeletedTopicPolicy {
   // Reads the settings of the cluster. A missing or invalid value counts as the default.
   static DeletedTopicPolicy Of(const SettingMap& cluster);
 
+  // Returns true if `other` can purge a topic that this policy keeps.
+  bool KeepsMoreThan(const DeletedTopicPolicy& other) const {
+    return retention > other.retention || free_bytes_min < other.free_bytes_min ||
+           kept_partitions > other.kept_partitions;
+  }
+
   // Zero: every deletion purges the topic.
   Duration retention = Duration::Seconds(3600);
   uint64_t free_bytes_min = uint64_t{1} << 30;
-  size_t kept_partitions = 1000;
+  size_t kept_partitions = 10'000;
 };
 
 }  // namespace conclave

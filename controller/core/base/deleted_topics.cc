@@ -30,6 +30,11 @@ std::string DescribePossibleLoss(const Topic& topic) {
       " partitions, no available replica is known to have every acknowledged record. ", example);
 }
 
+bool AwaitsOperator(const MetadataImage& image, const TopicDeletion& deletion) {
+  return !image.recovered_from().empty() &&
+         deletion.unix_ms <= image.recovered_from().back().changed_unix_ms;
+}
+
 v1::ListDeletedTopicsResponse ListDeletedTopics(const MetadataImage& image) {
   const Duration retention = DeletedTopicPolicy::Of(image.ClusterConfigs()).retention;
   v1::ListDeletedTopicsResponse response;
@@ -40,7 +45,8 @@ v1::ListDeletedTopicsResponse ListDeletedTopics(const MetadataImage& image) {
     listed.set_topic_id(id.ToBytes());
     listed.set_partitions(static_cast<int32_t>(topic.partitions.size()));
     listed.set_deleted_unix_ms(unix_ms);
-    listed.set_purge_unix_ms(unix_ms + retention.milliseconds());
+    if (!AwaitsOperator(image, *topic.deletion))
+      listed.set_purge_unix_ms(unix_ms + retention.milliseconds());
     listed.set_possible_loss(DescribePossibleLoss(topic));
   }
   return response;

@@ -17,6 +17,10 @@ std::map<std::string, std::vector<TopicId>> DeletedTopicsByName(const MetadataIm
 // operators. Returns an empty text if it brings back all of them.
 std::string DescribePossibleLoss(const Topic& topic);
 
+// Returns true if the topic was deleted before the last recovery of the quorum. The recovery may
+// have lost an undelete, so the topic may have been in use. Only an operator may purge it.
+bool AwaitsOperator(const MetadataImage& image, const TopicDeletion& deletion);
+
 v1::ListDeletedTopicsResponse ListDeletedTopics(const MetadataImage& image);
 
 }  // namespace conclave::controller

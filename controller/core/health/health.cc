@@ -6,10 +6,12 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "common/base/error/error.h"
 #include "common/data/config/topic_config.h"
+#include "common/data/metadata/topic_name.h"
 #include "controller/core/base/deleted_topics.h"
 #include "controller/core/health/directory_health.h"
 #include "controller/core/health/listener_health.h"
@@ -118,11 +120,14 @@ class HealthAssessment {
   void AssessDeletedTopics() {
     v1::HealthFinding finding;
     size_t count = 0;
+    bool has_older_deletion = false;
     for (const auto& [unix_ms, id] : in_.image.deleted_topics()) {
       const Topic& topic = *in_.image.FindTopic(id);
       const std::string loss = DescribePossibleLoss(topic);
       if (!loss.empty() && ++count == 1) finding.set_cause(loss);
+      has_older_deletion |= AwaitsOperator(in_.image, *topic.deletion);
     }
+    if (has_older_deletion) AddDeletedBeforeRecovery();
     if (count == 0) return;
     finding.set_problem(v1::HEALTH_PROBLEM_DELETED_TOPIC_INCOMPLETE);
     finding.set_is_warning(true);
@@ -134,6 +139,20 @@ class HealthAssessment {
         "A transaction that wrote to it cannot end before that, or before its partitions have "
         "leaders");
     *response_.add_findings() = std::move(finding);
+  }
+
+  void AddDeletedBeforeRecovery() {
+    v1::HealthFinding& finding = *response_.add_findings();
+    finding.set_problem(v1::HEALTH_PROBLEM_TOPIC_DELETED_BEFORE_RECOVERY);
+    finding.set_is_warning(true);
+    finding.set_what(
+        "the cluster does not purge the topics that were deleted before the recovery of the "
+        "quorum");
+    finding.set_cause(
+        "the recovery may have lost an undelete, so their records may still be needed");
+    finding.set_next_step(
+        "See 'conclave topic list --deleted'. Undelete each such topic, or run 'conclave topic "
+        "delete NAME --purge'");
   }
 
   // Returns nullopt if all replicas of the partition are in sync.
@@ -243,8 +262,12 @@ class HealthAssessment {
         absl::StrCat("cannot end the transaction of the transactional id \"",
                      open.transactional_id(), "\", which began ", open.age_ms() / 1000, " s ago"),
         open.delay(),
-        "Repair that partition. The transaction then ends by itself. Until then, its producer and "
-        "consumers of committed records wait");
+        absl::StrCat(absl::StrContains(open.delay(), NameWhileDeleted(""))
+                         ? "The topic is deleted. Start its brokers again, or run 'conclave topic "
+                           "delete NAME --purge'"
+                         : "Repair that partition",
+                     ". The transaction then ends by itself. Until then, its producer and "
+                     "consumers of committed records wait"));
   }
 
   void AddTooManyProducers(const Broker& broker, const std::string& partition) {

@@ -45,6 +45,9 @@ absl::StatusOr<MetadataContents> RecoverMetadata(const MetadataImage& source, Qu
   contents.next_producer_id = SkipProducerIds(source.next_producer_id(), random);
   for (auto& [id, broker] : contents.brokers) broker.fenced = true;
   for (auto& [id, topic] : contents.topics.Edit()) {
+    // AwaitsOperator() must be true for each deleted topic, even if a clock has gone back.
+    if (topic->deletion && topic->deletion->unix_ms > source.history().changed_unix_ms)
+      topic.Edit().deletion->unix_ms = source.history().changed_unix_ms;
     for (size_t i = 0; i < topic->partitions.size(); ++i) {
       Partition& partition = topic.Edit().partitions.Edit(i);
       if (std::max(partition.leader_epoch.value(), partition.partition_epoch.value()) >

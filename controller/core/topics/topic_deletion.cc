@@ -120,8 +120,10 @@ class TopicDeleter {
 
   void AddRecord(const Topic& topic, v1::DeleteTopicResult& result) {
     if (!request_.purge() && !topic.deletion) result.set_why_purged(WhyNotKept(topic));
-    if (request_.purge() || !result.why_purged().empty())
-      return builder_.Add(PurgeRecord(topic.id));
+    if (request_.purge() || !result.why_purged().empty()) {
+      const bool can_store_reason = image_.feature_level() >= kUndeleteLevel;
+      return builder_.Add(PurgeRecord(topic.id, can_store_reason ? result.why_purged() : ""));
+    }
     result.set_undeletable_for_ms(policy_.retention.milliseconds());
     if (topic.deletion) return;
     v1::MetadataRecord record;

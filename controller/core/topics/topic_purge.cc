@@ -3,14 +3,18 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "common/data/config/deleted_topic_policy.h"
 #include "controller/core/base/batch_builder.h"
+#include "controller/core/base/deleted_topics.h"
+#include "controller/core/topics/creation_limits.h"
 
 namespace conclave::controller {
 
-v1::MetadataRecord PurgeRecord(TopicId id) {
+v1::MetadataRecord PurgeRecord(TopicId id, const std::string& reason) {
   v1::MetadataRecord record;
   record.mutable_remove_topic()->set_topic_id(id.ToBytes());
+  record.mutable_remove_topic()->set_reason(reason);
   return record;
 }
 
@@ -31,13 +35,20 @@ Batches PurgeDueTopics(const MetadataImage& image, const ReplicaReports& reports
   for (const auto& [unix_ms, id] : image.deleted_topics()) {
     const bool has_expired = unix_ms <= now.wall.unix_millis() - retention.milliseconds();
     if (!has_expired && !is_room_needed) break;
-    if (has_expired || FindBrokerNeedingRoom(*image.FindTopic(id), reports))
-      builder.Add(PurgeRecord(id));
+    const Topic& topic = *image.FindTopic(id);
+    if (AwaitsOperator(image, *topic.deletion)) continue;
+    if (has_expired) {
+      builder.Add(PurgeRecord(id, absl::StrCat(kDeletedTopicRetentionKey, " has passed")));
+    } else if (const auto broker = FindBrokerNeedingRoom(topic, reports)) {
+      builder.Add(
+          PurgeRecord(id, absl::StrCat("a disk of broker ", broker->value(), " needs the room")));
+    }
   }
   return builder.Take();
 }
 
-void PurgeForNewPartitions(const MetadataImage& image, Now now, Batches& batches) {
+void PurgeForNewPartitions(const MetadataImage& image, const MayPurge& may_purge, Now now,
+                           Batches& batches) {
   size_t created = 0;
   for (const v1::MetadataBatch& batch : batches)
     created += static_cast<size_t>(
@@ -46,10 +57,18 @@ void PurgeForNewPartitions(const MetadataImage& image, Now now, Batches& batches
   size_t purged = 0;
   BatchBuilder builder(now.wall);
   for (const auto& [unix_ms, id] : image.deleted_topics()) {
-    const size_t size = image.FindTopic(id)->partitions.size();
-    if (purged >= created || image.deleted_partition_count() - purged - size < kept) break;
-    purged += size;
-    builder.Add(PurgeRecord(id));
+    if (purged >= created) break;
+    const Topic& topic = *image.FindTopic(id);
+    const bool is_cluster_full =
+        image.partition_count() + created - purged > kMaxPartitionsPerCluster;
+    if (!is_cluster_full &&
+        image.deleted_partition_count() - purged - topic.partitions.size() < kept)
+      break;
+    if (AwaitsOperator(image, *topic.deletion) ||
+        !(is_cluster_full || may_purge(topic.deletion->name)))
+      continue;
+    purged += topic.partitions.size();
+    builder.Add(PurgeRecord(id, "new partitions need the room"));
   }
   for (v1::MetadataBatch& batch : builder.Take()) batches.push_back(std::move(batch));
 }

@@ -2,7 +2,9 @@
 #define CONCLAVE_CONTROLLER_CORE_TOPICS_TOPIC_PURGE_H_
 
 #include <cstddef>
+#include <functional>
 #include <optional>
+#include <string>
 
 #include "common/data/metadata/image.h"
 #include "controller/core/base/change.h"
@@ -12,7 +14,12 @@ namespace conclave::controller {
 
 // These functions decide when the cluster purges deleted topics by itself; see DeletedTopicPolicy.
 
-v1::MetadataRecord PurgeRecord(TopicId id);
+// Returns true if the client of a request may purge the topics that had this name.
+using MayPurge = std::function<bool(const std::string& name)>;
+inline bool MayPurgeAll(const std::string&) { return true; }
+
+// `reason` must be empty below kUndeleteLevel.
+v1::MetadataRecord PurgeRecord(TopicId id, const std::string& reason);
 
 // Returns a broker that needs the room of one of the topic's replicas, if there is one.
 std::optional<BrokerId> FindBrokerNeedingRoom(const Topic& topic, const ReplicaReports& reports);
@@ -22,8 +29,10 @@ Batches PurgeDueTopics(const MetadataImage& image, const ReplicaReports& reports
 
 // Purges the oldest deleted topics until they have made room for the partitions that `batches`
 // create, and adds the records to `batches`. Without this, a client that creates and deletes topics
-// in a loop could exhaust the memory and the file descriptors of the brokers.
-void PurgeForNewPartitions(const MetadataImage& image, Now now, Batches& batches);
+// in a loop could exhaust the memory and the file descriptors of the brokers. It purges the
+// topics of other users only if the cluster would otherwise have more partitions than its limit.
+void PurgeForNewPartitions(const MetadataImage& image, const MayPurge& may_purge, Now now,
+                           Batches& batches);
 
 }  // namespace conclave::controller
 

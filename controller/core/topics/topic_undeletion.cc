@@ -21,7 +21,8 @@ absl::Status NothingToUndelete(const MetadataImage& image, const std::string& na
   const char* const why =
       image.feature_level() < kUndeleteLevel
           ? "The cluster keeps deleted topics only after 'conclave cluster upgrade'"
-          : "It was never deleted, or it has been purged. 'conclave topic list --deleted' shows "
+          : "It was never deleted, or it has been purged; the log of the active controller then "
+            "says why. 'conclave topic list --deleted' shows "
             "the topics that can be undeleted";
   return MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION,
                    absl::StrCat("there is no deleted topic ", name, ". ", why));

@@ -1,11 +1,14 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+
 #include "common/base/error/error.h"
 #include "controller/core/base/deleted_topics.h"
 #include "controller/core/core_harness.h"
 #include "controller/core/health/describe.h"
 #include "controller/core/health/stop_check.h"
 #include "controller/core/invariants.h"
+#include "controller/core/recovery/recovered_metadata.h"
+#include "controller/core/topics/topic_purge.h"
 
 namespace conclave::controller {
 namespace {
@@ -33,7 +36,8 @@ class UndeleteTest : public ::testing::Test, protected CoreHarness {
     WaitOnWallClock(1);
     return response.topics(0);
   }
-  v1::ErrorCode Undelete(const std::string& name, const std::string& new_name = "", TopicId id = {}, bool allow_loss = false) {
+  v1::ErrorCode Undelete(const std::string& name, const std::string& new_name = "", TopicId id = {},
+                         bool allow_loss = false) {
     v1::UndeleteTopicRequest request;
     request.set_name(name);
     request.set_new_name(new_name);
@@ -58,7 +62,9 @@ class UndeleteTest : public ::testing::Test, protected CoreHarness {
     Wait(1000);
     Tick();
   }
-  void WaitOnWallClock(int64_t ms) { now.wall = WallTime::FromUnixMillis(now.wall.unix_millis() + ms); }
+  void WaitOnWallClock(int64_t ms) {
+    now.wall = WallTime::FromUnixMillis(now.wall.unix_millis() + ms);
+  }
 };
 
 TEST_F(UndeleteTest, ATopicComesBackAsItWas) {
@@ -112,7 +118,8 @@ TEST_F(UndeleteTest, AnIdPurgesOnlyTogetherWithTheNameThatWasChecked) {
   const TopicId id = Create("secret", {{1}});
   Delete("secret");
   EXPECT_EQ(Delete("mine", /*purge=*/true, id).error().code(), v1::UNKNOWN_TOPIC_OR_PARTITION);
-  EXPECT_EQ(Delete("secret~deleted", /*purge=*/true, id).error().code(), v1::UNKNOWN_TOPIC_OR_PARTITION);
+  EXPECT_EQ(Delete("secret~deleted", /*purge=*/true, id).error().code(),
+            v1::UNKNOWN_TOPIC_OR_PARTITION);
   EXPECT_NE(image().FindTopic(id), nullptr);
 }
 
@@ -164,8 +171,46 @@ TEST_F(UndeleteTest, ANewTopicPurgesNoMoreThanItNeeds) {
   EXPECT_EQ(Undelete("b"), v1::NONE);
 }
 
+TEST_F(UndeleteTest, ANewTopicPurgesOnlyWhatItsCreatorMayDelete) {
+  Set("deleted.topic.partitions.kept", "0");
+  const TopicId foreign = Create("payroll", {{1}});
+  const TopicId own = Create("mine", {{1}});
+  Delete("payroll");
+  Delete("mine");
+  v1::CreateTopicsRequest request;
+  request.add_topics()->set_name("new");
+  request.mutable_topics(0)->set_partitions(5);
+  Do(core.CreateTopics(request, Requester::kUser, now,
+                       [](const std::string& name) { return name == "mine"; }));
+  Commit();
+  EXPECT_NE(image().FindTopic(foreign), nullptr);
+  EXPECT_EQ(image().FindTopic(own), nullptr);
+}
+
+TEST_F(UndeleteTest, ATopicThatWasDeletedBeforeARecoveryIsNeverPurgedByTheCluster) {
+  Set("deleted.topic.partitions.kept", "0");
+  Create("later", {{1}});
+  Create("t", {{1}});
+  Delete("t");
+  WaitOnWallClock(-5'000);
+  Delete("later");
+  const MetadataPosition position{LogIndex(1000), Term(9)};
+  const auto contents = RecoverMetadata(image(), QuorumId::FromRandom(5, 6), position, now.wall);
+  const MetadataImage recovered =
+      MetadataImage::FromProto(contents.value().ToProto(), position).value();
+  ASSERT_EQ(recovered.deleted_topics().size(), 2u);
+  WaitOnWallClock(100'000'000);
+  EXPECT_TRUE(PurgeDueTopics(recovered, core.reports(), now).empty());
+  Batches creation(1);
+  creation[0].add_records()->mutable_partition();
+  PurgeForNewPartitions(recovered, MayPurgeAll, now, creation);
+  EXPECT_EQ(creation.size(), 1u);
+  EXPECT_EQ(ListDeletedTopics(recovered).topics(0).purge_unix_ms(), 0);
+}
+
 TEST_F(UndeleteTest, AnUncleanElectionWaitsForAnUndeleteThatAllowsTheLoss) {
-  const TopicId id = Create("t", {{1, 2}}, {{"unclean.leader.election.enable", "true"}, {"min.insync.replicas", "1"}});
+  const TopicId id = Create(
+      "t", {{1, 2}}, {{"unclean.leader.election.enable", "true"}, {"min.insync.replicas", "1"}});
   Delete("t");
   EXPECT_TRUE(FindObstaclesToStop(image(), BrokerId(1), {}).value().empty());
   Fence(2);
@@ -184,7 +229,8 @@ TEST_F(UndeleteTest, AProtectedTopicIsNeitherDeletedNorPurged) {
   Set("topic.deletion.protection", "true");
   Create("by-default", {{1}});
   Create("exempt", {{1}}, {{"deletion.protection", "false"}});
-  for (const bool purge : {false, true}) EXPECT_EQ(Delete("by-default", purge).error().code(), v1::POLICY_VIOLATION);
+  for (const bool purge : {false, true})
+    EXPECT_EQ(Delete("by-default", purge).error().code(), v1::POLICY_VIOLATION);
   EXPECT_FALSE(Delete("exempt").has_error());
 }
 
@@ -200,7 +246,8 @@ TEST_F(UndeleteBelowItsLevelTest, ADeletionIsFinalAndNoTopicCanBeProtected) {
   v1::CreateTopicsRequest request;
   request.add_topics()->set_name("t");
   (*request.mutable_topics(0)->mutable_configs())["deletion.protection"] = "true";
-  EXPECT_EQ(Do(core.CreateTopics(request, Requester::kUser, now)).topics(0).error().code(), v1::UNSUPPORTED_VERSION);
+  EXPECT_EQ(Do(core.CreateTopics(request, Requester::kUser, now)).topics(0).error().code(),
+            v1::UNSUPPORTED_VERSION);
 }
 
 }  // namespace

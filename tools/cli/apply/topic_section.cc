@@ -1,5 +1,6 @@
 #include "tools/cli/apply/topic_section.h"
 
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -11,6 +12,29 @@
 #include "tools/cli/session/admin_session.h"
 
 namespace conclave::tools {
+
+namespace {
+
+// After a deletion by mistake, the operator wants the old records, and not an empty topic.
+void NoteDeletedTopics(AdminSession& session, const std::vector<TopicSpec>& missing, Plan& plan) {
+  const auto deleted =
+      session.Call(&client::AdminClient::ListDeletedTopics, v1::ListDeletedTopicsRequest());
+  // A cluster of an older version does not serve the request, and has no deleted topics. Any other
+  // error also fails the validation of the plan, which reports it.
+  if (!deleted.ok()) return;
+  std::set<std::string> deleted_names;
+  for (const v1::DeletedTopic& topic : deleted->topics()) deleted_names.insert(topic.name());
+  std::vector<std::string> names;
+  for (const TopicSpec& spec : missing) {
+    if (deleted_names.contains(spec.name)) names.push_back(spec.name);
+  }
+  if (names.empty()) return;
+  plan.AddNote(absl::StrCat(
+      "These new topics are empty, but deleted topics with their names still have records: ",
+      absl::StrJoin(names, ", "), ". 'conclave topic undelete' brings those back."));
+}
+
+}  // namespace
 
 absl::Status TopicSection::Read(const FileTable& file) {
   ASSIGN_OR_RETURN(const auto tables, file.Tables(key()));
@@ -63,6 +87,7 @@ absl::Status TopicSection::AddToPlan(const ApplyOptions& options, AdminSession* 
     if (!current_.contains(name)) missing.push_back(spec);
   }
   planner.Create(missing);
+  if (session != nullptr && !missing.empty()) NoteDeletedTopics(*session, missing, plan);
   std::vector<std::string> others;
   for (const auto& [name, topic] : current_) {
     if (wanted_.contains(name)) {

@@ -176,6 +176,10 @@ int PlanAcceptance(const Globals& globals, AdminSession& session, const StoredMe
       !status.ok() && !allow_deletion) {
     return Report(status);
   }
+  absl::StatusOr<v1::ListDeletedTopicsResponse> deleted = v1::ListDeletedTopicsResponse();
+  if (stored.image.ok() && stored.image->feature_level() >= kUndeleteLevel)
+    deleted = session.Call(&client::AdminClient::ListDeletedTopics, v1::ListDeletedTopicsRequest());
+  if (!deleted.ok()) return Report(deleted.status());
   std::ostream& out = Explanations(globals);
   PrintDirectory(stored, out);
   out << "\nThe broker will use the metadata of quorum " << quorum
@@ -183,13 +187,19 @@ int PlanAcceptance(const Globals& globals, AdminSession& session, const StoredMe
          "and not serve them.\n";
   const std::string replicas =
       stored.image.ok()
-          ? UnassignedReplicas(*stored.image, BrokerId(stored.identity.node_id), *topics)
+          ? UnassignedReplicas(*stored.image, BrokerId(stored.identity.node_id), *topics, *deleted)
           : "";
   if (!replicas.empty()) {
     out << "These logs may have the only copy of their records:\n"
         << replicas
         << "To keep serving them, use 'conclave quorum recover --from-broker' instead.\n";
   }
+  if (const std::string commands =
+          stored.image.ok() ? CommandsToUndelete(*stored.image, *deleted) : "";
+      !commands.empty())
+    out << "The controllers regard topics as deleted that this broker has served. When the brokers "
+           "run, bring them back:\n"
+        << commands;
   out << "\n";
   return kDone;
 }

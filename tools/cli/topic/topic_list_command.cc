@@ -108,9 +108,11 @@ int ListDeletedTopics(const Globals& globals) {
                   {"deleted_unix_ms", topic.deleted_unix_ms()},
                   {"purge_unix_ms", topic.purge_unix_ms()},
                   {"possible_loss", topic.possible_loss()}});
-      rows.push_back({topic.name(), std::to_string(topic.partitions()),
-                      has_size ? SizeText(size->second) : "-", IsoTimeText(topic.deleted_unix_ms()),
-                      IsoTimeText(topic.purge_unix_ms()), IdText(topic.topic_id())});
+      rows.push_back(
+          {topic.name(), std::to_string(topic.partitions()),
+           has_size ? SizeText(size->second) : "-", IsoTimeText(topic.deleted_unix_ms()),
+           topic.purge_unix_ms() == 0 ? "you purge it" : IsoTimeText(topic.purge_unix_ms()),
+           IdText(topic.topic_id())});
       if (!topic.possible_loss().empty())
         losses += "conclave: warning: " + topic.name() + ": " + topic.possible_loss() + "\n";
     }

@@ -77,7 +77,7 @@ function PurgeDialog({ topic, close }: DialogProps) {
 const timeColumn = (title: string, unixMs: (topic: DeletedTopic) => string): Column<DeletedTopic> => ({
   title,
   order: (topic) => Number(unixMs(topic)),
-  cell: (topic) => dateTime(Number(unixMs(topic))),
+  cell: (topic) => (Number(unixMs(topic)) > 0 ? dateTime(Number(unixMs(topic))) : "You purge it"),
 });
 
 const columns: Column<DeletedTopic>[] = [
