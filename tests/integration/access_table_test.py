@@ -212,7 +212,7 @@ class AccessTableTest(unittest.TestCase):
 
         def is_denied(client):
             status, errors, text = ask(client)
-            if method.name in ("ListGroups", "ListTransactions"):
+            if method.name in ("ListGroups", "ListTransactions", "ListDeletedTopics"):
                 return NAME not in text
             if status == "PERMISSION_DENIED":
                 return f"on {resource}" in text.replace("the ", "") or method.name == "InitProducerId"
@@ -244,6 +244,9 @@ class AccessTableTest(unittest.TestCase):
                     self.create_group()
                 if method.name == "ListTransactions":
                     self.create_transactional_id()
+                if method.name == "ListDeletedTopics":
+                    self.cluster.must("topic", "create", NAME, "--if-not-exists")
+                    self.cluster.must("topic", "delete", NAME)
                 with self.subTest(node=node.role, method=method.name):
                     self.check_method(node, method, server.message_class)
         self.assertEqual(self.tried, known)

@@ -18,11 +18,21 @@ class ApplyTest(unittest.TestCase):
 
     def tearDown(self):
         self.apply(self.empty, "--delete-topics")
+        for topic in self.cluster.json("topic", "list", "--deleted")["topics"]:
+            self.cluster.must("topic", "delete", topic["name"], "--purge", "--id=" + topic["topic_id"])
 
     def apply(self, text, *options, exit_code=0):
         result = self.cluster.cli("apply", "-", *options, stdin=text)
         self.assertEqual(result.returncode, exit_code, result.stdout + result.stderr)
         return result
+
+    def test_a_protected_topic_stays_and_a_deleted_one_is_mentioned(self):
+        self.cluster.must("topic", "create", "t", "--config", "deletion.protection=true")
+        with_topic = self.cluster.must("export")
+        self.assertIn("protected", self.apply(self.empty, "--delete-topics", exit_code=1).stderr)
+        self.cluster.must("topic", "alter", "t", "--unset", "deletion.protection")
+        self.apply(self.empty, "--delete-topics")
+        self.assertIn("conclave topic undelete", self.apply(with_topic, "--dry-run", exit_code=1).stdout)
 
     def exported(self, section):
         return self.cluster.json("export")[section]

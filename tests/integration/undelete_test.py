@@ -36,8 +36,8 @@ class UndeleteTest(unittest.TestCase):
         return self.cluster.must("consume", topic, "--from-beginning", "--exit-at-end", *options).split()
 
     def offsets(self, group):
-        return {(it["topic"], it["partition"]): it["committed"] for it in self.ask("group", "describe", group)["offsets"]
-                if it["committed"] is not None}
+        [described] = self.ask("group", "describe", group)["groups"]
+        return {(it["topic"], it["partition"]): it["committed"] for it in described["offsets"] if it["committed"] is not None}
 
     def deleted(self, name):
         return [it for it in self.ask("topic", "list", "--deleted")["topics"] if it["name"] == name]

@@ -9,7 +9,7 @@ from applications.transactor import Transactor
 def _committed(soak, group, name):
     """A new coordinator may not know the name yet, so this waits for the offsets."""
     def ask():
-        described = soak.ask("group", "describe", group)
+        [described] = soak.ask("group", "describe", group)["groups"]
         return sorted((it["partition"], it["committed"]) for it in described["offsets"] if it["topic"] == name)
     return soak.progress.until(ask, f"{group} has its committed offsets of {name}", interval=1)
 

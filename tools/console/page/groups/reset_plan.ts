@@ -40,7 +40,7 @@ export function undoCommands(group: string, plan: NewOffset[], partitions: Parti
   return [...new Set(plan.map((row) => row.topic))].flatMap((topic) => {
     const changed = plan.filter((row) => row.topic === topic && before(row) !== row.offset);
     const to = changed.filter((row) => before(row) >= 0).map((row) => `${row.partition}:${before(row)}`);
-    const partition = changed.filter((row) => before(row) < 0).map((row) => row.partition);
+    const partition = changed.filter((row) => before(row) < 0).map((row) => String(row.partition));
     return [
       ...(to.length > 0 ? [command("offsets set", [group, topic], { to: to.join() })] : []),
       ...(partition.length > 0 ? [command("offsets delete", [group, topic], { partition })] : []),

@@ -114,7 +114,7 @@ export function DeletedTopicsCard({ matches }: { matches: (name: string) => bool
   if (topics.length === 0) return null;
   return (
     <Card title="Deleted topics">
-      <Table rows={topics.reverse()} columns={columns} pageSize={10} keyOf={(topic) => topic.topicId} />
+      <Table isStacked rows={topics.reverse()} columns={columns} pageSize={10} keyOf={(topic) => topic.topicId} />
     </Card>
   );
 }
