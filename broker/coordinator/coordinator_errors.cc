@@ -32,6 +32,13 @@ absl::Status TimedOut(const Kind& kind) {
                                 " did not answer in time; the change may still happen. Retry"));
 }
 
+absl::Status TooManyUncommittedBytes() {
+  return MakeError(
+      v1::OVERLOADED,
+      absl::StrCat("more than ", kMaxUncommittedBytes,
+                   " bytes of this coordinator's records wait for their replication; retry later"));
+}
+
 absl::Status TooManyRequests(size_t limit) {
   return MakeError(v1::OVERLOADED,
                    absl::StrCat(limit,

@@ -24,6 +24,11 @@ absl::Status MovedAfterAppend(const Kind& kind, const v1::NodeHint& hint);
 absl::Status TimedOut(const Kind& kind);
 absl::Status TooManyRequests(size_t limit);
 
+// A small request can make a coordinator write a whole group again. Above this size of uncommitted
+// records, it therefore refuses requests.
+inline constexpr size_t kMaxUncommittedBytes = size_t{16} << 20;
+absl::Status TooManyUncommittedBytes();
+
 }  // namespace conclave::coordinator
 
 #endif  // CONCLAVE_BROKER_COORDINATOR_COORDINATOR_ERRORS_H_

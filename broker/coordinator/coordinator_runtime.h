@@ -170,6 +170,8 @@ class CoordinatorRuntime : public Coordinator {
     absl::Status refused = CheckServing();
     if (refused.ok() && requests_.size() >= options_.max_waiting_requests)
       refused = TooManyRequests(options_.max_waiting_requests);
+    if (refused.ok() && batches_.bytes() > kMaxUncommittedBytes)
+      refused = TooManyUncommittedBytes();
     if (!refused.ok()) {
       AddAction(Reply{request, std::move(refused), {}});
       return false;

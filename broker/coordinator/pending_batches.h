@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_BROKER_COORDINATOR_PENDING_BATCHES_H_
 #define CONCLAVE_BROKER_COORDINATOR_PENDING_BATCHES_H_
 
+#include <cstddef>
 #include <deque>
 #include <iterator>
 #include <optional>
@@ -24,12 +25,14 @@ class PendingBatches {
     std::optional<Offset> end;
     std::vector<Record> records;
     std::vector<Deferred> then;
+    size_t bytes = 0;
   };
 
   // Starts again with this committed state. Returns the batches that were pending.
   std::deque<Batch> Reset(Image image) {
     speculative_ = image;
     committed_ = std::move(image);
+    bytes_ = 0;
     return std::exchange(batches_, {});
   }
 
@@ -38,9 +41,15 @@ class PendingBatches {
   // Change this image only by records that you then pass to Add().
   Image& mutable_speculative() { return speculative_; }
   const std::deque<Batch>& batches() const { return batches_; }
+  // The size of the keys and values of all pending batches.
+  size_t bytes() const { return bytes_; }
 
   AppendTicket Add(std::vector<Record> records, std::vector<Deferred> then) {
-    batches_.push_back({++last_ticket_, std::nullopt, std::move(records), std::move(then)});
+    size_t bytes = 0;
+    for (const Record& record : records)
+      bytes += record.key.size() + (record.value ? record.value->size() : 0);
+    bytes_ += bytes;
+    batches_.push_back({++last_ticket_, std::nullopt, std::move(records), std::move(then), bytes});
     return last_ticket_;
   }
   // Adds to the newest batch, which must exist.
@@ -58,6 +67,7 @@ class PendingBatches {
       return std::nullopt;
     Batch batch = std::move(batches_.front());
     batches_.pop_front();
+    bytes_ -= batch.bytes;
     for (const Record& record : batch.records) committed_.Apply(record);
     return batch;
   }
@@ -69,6 +79,7 @@ class PendingBatches {
       std::vector<Deferred>& then = batches_.back().then;
       undone.insert(undone.begin(), std::make_move_iterator(then.begin()),
                     std::make_move_iterator(then.end()));
+      bytes_ -= batches_.back().bytes;
       batches_.pop_back();
     }
     speculative_ = committed_;
@@ -83,6 +94,7 @@ class PendingBatches {
   Image speculative_;
   AppendTicket last_ticket_;
   std::deque<Batch> batches_;
+  size_t bytes_ = 0;
 };
 
 }  // namespace conclave::coordinator

@@ -3,10 +3,12 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <functional>
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -68,6 +70,9 @@ class CoordinatorHarness {
   void StartCoordinator() {
     coordinator = std::make_unique<GroupCoordinator>(config_, Random(++seed_));
     adapter = std::make_unique<HeartbeatAdapter>(*coordinator);
+    coordinator->SetIsTopicDeleted([this](TopicId id) {
+      return replaced_.contains(id) && std::ranges::count(deleted_, id) == 0;
+    });
     if (before_load) before_load();
     std::vector<GroupCoordinator::TopicChange> topics;
     for (const auto& [name, topic] : topics_) topics.push_back({name, topic});
@@ -85,6 +90,9 @@ class CoordinatorHarness {
 
   TopicId SetTopic(const std::string& name, int32_t partitions, uint64_t incarnation = 1) {
     const TopicId id = TopicId::FromRandom(incarnation, std::hash<std::string>()(name));
+    // The topic that had the name counts as deleted, but not as purged.
+    if (topics_.contains(name)) replaced_.insert(topics_[name].id);
+    replaced_.erase(id);
     topics_[name] = {id, partitions};
     coordinator->TopicsChanged({{name, topics_[name]}}, {}, now);
     Run();
@@ -240,6 +248,7 @@ class CoordinatorHarness {
   ReadRound round_;
   std::map<std::string, TopicInfo> topics_;
   std::vector<TopicId> deleted_;
+  std::set<TopicId> replaced_;
   uint64_t seed_ = 0;
   uint64_t last_stream_ = 0;
   uint64_t last_request_ = 0;

@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "absl/strings/str_cat.h"
+#include "broker/group/deleted_topics.h"
 #include "broker/group/pending_offsets.h"
 #include "broker/group/rebalance.h"
 #include "common/base/types/uuid.h"
@@ -140,14 +141,11 @@ void GroupCoordinator::OnUndone(AppendTicket ticket, std::vector<Deferred> undon
 void GroupCoordinator::TopicsChanged(const std::vector<TopicChange>& changes,
                                      const std::vector<TopicId>& purged, Now now) {
   std::set<std::string> changed;
-  std::set<TopicId> newly_named;
   bool any_deleted = !purged.empty();
   for (const TopicChange& change : changes) {
     const TopicInfo* before = topics_.Find(change.name);
     if (before == nullptr ? !change.topic : change.topic && *before == *change.topic) continue;
     any_deleted |= before != nullptr && (!change.topic || before->id != change.topic->id);
-    if (change.topic && (before == nullptr || before->id != change.topic->id))
-      newly_named.insert(change.topic->id);
     topics_.Set(change.name, change.topic);
     changed.insert(change.name);
   }
@@ -163,29 +161,11 @@ void GroupCoordinator::TopicsChanged(const std::vector<TopicChange>& changes,
       Rebalance(writer, group, topics_, "the partitions of its topics have changed");
       Finish(writer, {}, now);
     }
-    RemoveReadersOfUndeleted(group, newly_named, now);
+    FollowDeletedTopics(*this, members_, group, now);
     if (any_deleted) UpdateGroup(group, now);
   }
   if (members_.classic() != nullptr) members_.classic()->TopicsChanged(changed, now);
   if (any_deleted) ForgetPurgedTopics();
-}
-
-// Classic members know topics only by their names. They may have read another topic under the name
-// of an undeleted one, and would overwrite the restored offsets with their positions in that topic.
-// A group can have offsets for a topic that gets a name only if the topic was undeleted.
-void GroupCoordinator::RemoveReadersOfUndeleted(const std::string& name,
-                                                const std::set<TopicId>& newly_named, Now now) {
-  const Group* group = speculative().Find(name);
-  if (newly_named.empty() || group == nullptr || !members_.AreClassic(name)) return;
-  std::set<TopicId> undeleted;
-  for (const auto& [partition, offset] : group->offsets) {
-    if (newly_named.contains(partition.topic)) undeleted.insert(partition.topic);
-  }
-  if (undeleted.empty()) return;
-  const std::optional<std::set<TopicId>> used = members_.TopicsInUse(name);
-  if (used && std::ranges::none_of(undeleted, [&](TopicId id) { return used->contains(id); }))
-    return;
-  members_.classic()->RemoveAllMembers(name, "a topic of the group was undeleted", now);
 }
 
 // Adapts all groups to the current topics. Needed after loading, and after a failed append, because
@@ -195,6 +175,7 @@ void GroupCoordinator::UpdateAllGroups(Now now) {
   std::vector<std::string> groups;
   for (const auto& [name, group] : speculative().groups()) groups.push_back(name);
   for (const std::string& group : groups) {
+    FollowDeletedTopics(*this, members_, group, now);
     UpdateGroup(group, now);
     if (members_.classic() != nullptr) members_.classic()->MaybeConvertToClassic(group, now);
   }

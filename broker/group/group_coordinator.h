@@ -145,8 +145,6 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
   void OnResigned(const absl::Status& why) override { sessions_.EndAll(why); }
 
   void UpdateAllGroups(Now now);
-  void RemoveReadersOfUndeleted(const std::string& group, const std::set<TopicId>& newly_named,
-                                Now now);
   void ForgetPurgedTopics();
   void UpdateGroup(const std::string& group, Now now);
 

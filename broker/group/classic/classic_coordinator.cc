@@ -149,6 +149,12 @@ absl::Status ClassicCoordinator::ConvertToConsumer(const std::string& name,
   const CoordinatorConfig& config = runtime_.config();
   const ClassicGroup& group = groups_.at(name);
   RETURN_IF_ERROR(CheckLevelForMixedGroup(name, config));
+  // Each conversion writes all members, so small requests must not be able to queue many of them.
+  if (storing_.contains(name))
+    return MakeError(
+        v1::COORDINATOR_LOAD_IN_PROGRESS,
+        absl::StrCat("group ", name,
+                     " is being stored, and can change its protocol only afterwards; retry"));
   if (group.IdOfInstance(instance_id).empty())
     RETURN_IF_ERROR(CheckRoomForMember(name, MemberCount(name), config));
   const bool is_stable = group.state() == ClassicGroup::State::kStable;

@@ -190,6 +190,16 @@ TEST_F(StaticConsumerTest, AMemberThatReadASuccessorCannotOverwriteTheOffsetsOfA
   EXPECT_EQ(Fetched(Fetch("g", {old})), 5);
 }
 
+TEST_F(StaticConsumerTest, TheNextCoordinatorNoticesAnUndelete) {
+  ASSERT_EQ(CommitResult(Commit("g", a, 1, P("t", 0), 5)), v1::NONE);
+  SetTopic("t", 2, /*incarnation=*/2);
+  coordinator->Resign({});
+  SetTopic("t", 2, /*incarnation=*/1);
+  StartCoordinator();
+  EXPECT_NE(CommitResult(Commit("g", a, 1, P("t", 0), 12)), v1::NONE);
+  EXPECT_EQ(coordinator->committed().Find("g")->offsets.at(P("t", 0)).topic, "t");
+}
+
 TEST_F(StaticConsumerTest, NewPartitionsStartARebalance) {
   a = Restart("t").member_id();
   FailOver();

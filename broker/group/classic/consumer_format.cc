@@ -13,6 +13,10 @@
 namespace conclave::group {
 namespace {
 
+// The coordinator parses the subscriptions of a member again for later requests. Kafka has the same
+// limit for the records of a whole group.
+constexpr size_t kMaxSubscriptionBytes = size_t{1} << 20;
+
 template <class Topic>
 PartitionSet ExistingPartitions(const std::vector<Topic>& listed, const TopicView& topics) {
   PartitionSet partitions;
@@ -36,12 +40,17 @@ absl::Status InvalidSubscription(const std::string& problem) {
 
 absl::StatusOr<MemberDescription> DescriptionOfClassic(const ClassicMember& member,
                                                        const CoordinatorConfig& config) {
+  size_t bytes = 0;
+  for (const MemberProtocol& protocol : member.protocols) bytes += protocol.metadata.size();
+  if (bytes > kMaxSubscriptionBytes)
+    return InvalidSubscription(absl::StrCat("has more than ", kMaxSubscriptionBytes, " bytes"));
   kafka::ConsumerProtocolSubscription subscription;
   if (member.protocols.empty() ||
       !kafka::ReadEmbedded(member.protocols.front().metadata, subscription).ok()) {
     return InvalidSubscription("does not have the format of Kafka's consumers");
   }
-  if (subscription.topics.size() > config.max_items_per_request)
+  if (std::max(subscription.topics.size(), subscription.owned_partitions.size()) >
+      config.max_items_per_request)
     return InvalidSubscription(
         absl::StrCat("has more than ", config.max_items_per_request, " topics"));
   const std::string rack = subscription.rack_id.value_or("");
@@ -59,10 +68,24 @@ absl::StatusOr<MemberDescription> DescriptionOfClassic(const ClassicMember& memb
                            .classic = ClassicJoin{GroupEpoch(0), member.protocols}};
 }
 
-PartitionSet OwnedInSubscription(std::string_view bytes, const TopicView& topics) {
-  kafka::ConsumerProtocolSubscription subscription;
-  if (!kafka::ReadEmbedded(bytes, subscription).ok()) return {};
-  return ExistingPartitions(subscription.owned_partitions, topics);
+PartitionSet OwnedInSubscriptions(const std::vector<MemberProtocol>& protocols,
+                                  const TopicView& topics) {
+  PartitionSet owned;
+  for (const MemberProtocol& protocol : protocols) {
+    kafka::ConsumerProtocolSubscription subscription;
+    if (kafka::ReadEmbedded(protocol.metadata, subscription).ok())
+      owned.merge(ExistingPartitions(subscription.owned_partitions, topics));
+  }
+  return owned;
+}
+
+bool ListsOwnedPartitions(const std::vector<MemberProtocol>& protocols) {
+  return std::ranges::any_of(protocols, [](const MemberProtocol& protocol) {
+    kafka::ConsumerProtocolSubscription subscription;
+    return kafka::ReadEmbedded(protocol.metadata, subscription).ok() &&
+           std::ranges::any_of(subscription.owned_partitions,
+                               [](const auto& topic) { return !topic.partitions.empty(); });
+  });
 }
 
 size_t MaxTopicsInSubscription(std::string_view subscription) {

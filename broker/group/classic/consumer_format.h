@@ -5,6 +5,7 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "broker/group/assignor.h"
@@ -21,13 +22,17 @@ namespace conclave::group {
 inline constexpr char kConsumerProtocolType[] = "consumer";
 
 // Returns the description that `member` has in a group of type `consumer`, with generation 0.
-// Returns INCONSISTENT_GROUP_PROTOCOL if the subscription is invalid or has too many topics.
+// Returns INCONSISTENT_GROUP_PROTOCOL if the subscription is invalid, has too many topics, or is
+// too large.
 absl::StatusOr<MemberDescription> DescriptionOfClassic(const ClassicMember& member,
                                                        const CoordinatorConfig& config);
 
-// Returns the partitions that a member still owned when it sent this subscription. The result is
-// empty for a member with an eager assignor, and for an invalid subscription.
-PartitionSet OwnedInSubscription(std::string_view subscription, const TopicView& topics);
+// Returns the partitions that a member still owned when it sent these subscriptions. Some clients
+// list them only for their cooperative protocols. An invalid subscription lists none.
+PartitionSet OwnedInSubscriptions(const std::vector<MemberProtocol>& protocols,
+                                  const TopicView& topics);
+// Returns true if a subscription lists an owned partition, even one that does not exist.
+bool ListsOwnedPartitions(const std::vector<MemberProtocol>& protocols);
 
 // Returns an upper limit for the number of topics in a subscription. It takes constant time.
 size_t MaxTopicsInSubscription(std::string_view subscription);

@@ -35,7 +35,10 @@ TEST_F(ConsumerFormatTest, OnlyAValidSubscriptionHasADescription) {
 }
 
 TEST_F(ConsumerFormatTest, PartitionsThatDoNotExistAreLeftOut) {
-  EXPECT_EQ(OwnedInSubscription(SubscriptionOwning({-1, 1, 2}), topics), second);
+  EXPECT_EQ(OwnedInSubscriptions({{"range", SubscriptionOwning({})},
+                                  {"cooperative-sticky", SubscriptionOwning({-1, 1, 2})}},
+                                 topics),
+            second);
   EXPECT_EQ(ReadAssignment(AssignmentWith({-1, 1, 2}), topics)->partitions, second);
   PartitionSet with_deleted = second;
   with_deleted.insert({TopicId::FromRandom(2, 2), PartitionIndex(0)});
@@ -64,7 +67,7 @@ TEST_F(ConsumerFormatTest, DamagedBytesAreRefusedOrStayWithinTheLimits) {
     const auto description = Describe(bytes);
     EXPECT_LE(description.ok() ? description->topics.size() : 0, MaxTopicsInSubscription(bytes));
     EXPECT_LE(MaxTopicsInSubscription(bytes), bytes.size());
-    EXPECT_LE(OwnedInSubscription(bytes, topics).size(), 2u);
+    EXPECT_LE(OwnedInSubscriptions({{"range", bytes}}, topics).size(), 2u);
     EXPECT_LE(ReadAssignment(bytes, topics).value_or(ConsumerAssignment()).partitions.size(), 2u);
   }
 }

@@ -77,8 +77,8 @@ absl::StatusOr<std::map<std::string, Member>> ConvertedMembers(const std::string
   // A cooperative member reads its partitions during a rebalance, when it has no assignment. It may
   // also still be revoking partitions that are missing in its last assignment.
   for (auto& [id, member] : members) {
-    const std::string& subscription = member.description->classic->protocols.front().metadata;
-    HoldUnlessTaken(member, OwnedInSubscription(subscription, topics), taken);
+    HoldUnlessTaken(member, OwnedInSubscriptions(member.description->classic->protocols, topics),
+                    taken);
   }
   return members;
 }

@@ -51,7 +51,7 @@ absl::Status MixedGroups::Join(RequestId request, const v1::JoinGroupRequest& jo
   const CoordinatorConfig& config = runtime_.config();
   const Group& group = *runtime_.speculative().Find(join.group());
   RETURN_IF_ERROR(CheckLevelForMixedGroup(join.group(), config));
-  ASSIGN_OR_RETURN(const std::string known_id, KnownId(join));
+  ASSIGN_OR_RETURN(const std::string known_id, KnownId(join, member));
   RETURN_IF_ERROR(
       CheckMemberFits(join.group(), group, join.protocol_type(), member, known_id, config));
   ASSIGN_OR_RETURN(auto description, DescriptionOfClassic(member, config));
@@ -71,7 +71,8 @@ absl::Status MixedGroups::Join(RequestId request, const v1::JoinGroupRequest& jo
   return absl::OkStatus();
 }
 
-absl::StatusOr<std::string> MixedGroups::KnownId(const v1::JoinGroupRequest& join) const {
+absl::StatusOr<std::string> MixedGroups::KnownId(const v1::JoinGroupRequest& join,
+                                                 const ClassicMember& caller) const {
   const Group& group = *runtime_.speculative().Find(join.group());
   const std::string& id = join.member_id();
   if (id.empty()) {
@@ -84,7 +85,7 @@ absl::StatusOr<std::string> MixedGroups::KnownId(const v1::JoinGroupRequest& joi
   // A caller that still owns partitions was removed, and must learn that it has lost them.
   const bool is_new = join.instance_id().empty() && !group.members.contains(id) &&
                       id.size() <= kMaxClassicIdBytes && IsValidUtf8(id) &&
-                      OwnedInSubscription(join.protocols(0).metadata(), runtime_.topics()).empty();
+                      !ListsOwnedPartitions(caller.protocols);
   if (is_new) return std::string();
   return member.status();
 }
@@ -128,9 +129,10 @@ absl::Status MixedGroups::Sync(RequestId request, const v1::SyncGroupRequest& sy
   // A JoinGroup may arrive late, when its list of owned partitions is outdated. Only this call
   // proves that the member has waited for the response, so only this call frees partitions.
   RecordWriter writer = runtime_.NewWriter(now);
-  const PartitionSet owned =
-      OwnedInSubscription(join.protocols.front().metadata, runtime_.topics());
-  if (ApplyRevocations(writer, name.first, name.second, join.generation, owned))
+  const bool must_revoke =
+      std::ranges::any_of(member->held, [](const auto& held) { return held.second.IsRevoked(); });
+  if (must_revoke && ApplyRevocations(writer, name.first, name.second, join.generation,
+                                      OwnedInSubscriptions(join.protocols, runtime_.topics())))
     Reconcile(writer, name.first);
   // Partitions that were assigned after the JoinGroup belong to the next generation.
   PartitionSet assigned;

@@ -37,7 +37,8 @@ class MixedGroups {
  private:
   // Returns the id that the caller has in the group, or the id of the static member that it
   // replaces. The result is empty for a new member.
-  absl::StatusOr<std::string> KnownId(const v1::JoinGroupRequest& join) const;
+  absl::StatusOr<std::string> KnownId(const v1::JoinGroupRequest& join,
+                                      const ClassicMember& caller) const;
   void StoreJoin(RequestId request, const MemberName& name, const std::string& known_id,
                  MemberDescription description, Now now);
   // Errors: UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID.

@@ -73,6 +73,33 @@ class MixedGroupTest : public testing::Test, public ClassicHarness {
   Client modern{"modern"};
 };
 
+TEST_F(MixedGroupTest, AnUndeleteRemovesTheMembersOfBothProtocols) {
+  Mix();
+  ASSERT_EQ(CommitOf(modern), v1::NONE);
+  SetTopic("t", 2, /*incarnation=*/2);
+  SetTopic("t", 2, /*incarnation=*/1);
+  EXPECT_EQ(CommitOf(old), v1::UNKNOWN_MEMBER_ID);
+  EXPECT_EQ(CommitOf(modern), v1::UNKNOWN_MEMBER_ID);
+}
+
+TEST_F(MixedGroupTest, TheAnswerToAnUnknownOwnerDoesNotShowWhetherItsPartitionExists) {
+  Mix();
+  for (const int32_t partition : {0, 99})
+    EXPECT_EQ(CodeOf(SendJoin({"invented", "", 0, {partition}})), v1::UNKNOWN_MEMBER_ID);
+}
+
+TEST_F(MixedGroupTest, ACoordinatorRefusesRequestsWhileTooManyBytesAreUncommitted) {
+  Mix();
+  hold_commits = true;
+  v1::JoinGroupRequest join =
+      JoinRequest(old.id, "", SubscriptionOwning({}) + std::string(900'000, 'x'));
+  int accepted = 0;
+  while (accepted < 100 && !replies.contains(Join(join))) ++accepted;
+  EXPECT_LT(accepted, 25);
+  Commit();
+  EXPECT_EQ(Poll(modern), v1::NONE);
+}
+
 TEST_F(MixedGroupTest, AnEagerMemberCommitsAndHandsOverInOneRound) {
   EXPECT_EQ(Poll(modern), v1::NONE);
   EXPECT_TRUE(modern.owned.empty());

@@ -38,13 +38,11 @@ class TopicDeleter {
   // Deletes the topic at position `number` in the request.
   absl::Status Delete(int number, v1::DeleteTopicResult& result) {
     const std::string& name = request_.names(number);
-    ASSIGN_OR_RETURN(const std::vector<TopicId> ids, Find(number));
-    for (const TopicId id : ids) RETURN_IF_ERROR(Check(name, id));
-    for (const TopicId id : ids) {
-      handled_.insert(id);
-      result.set_topic_id(id.ToBytes());
-      if (const Topic* topic = image_.FindTopic(id)) AddRecord(*topic, result);
-    }
+    ASSIGN_OR_RETURN(const TopicId id, Find(number));
+    RETURN_IF_ERROR(Check(name, id));
+    handled_.insert(id);
+    result.set_topic_id(id.ToBytes());
+    if (const Topic* topic = image_.FindTopic(id)) AddRecord(*topic, result);
     return absl::OkStatus();
   }
 
@@ -52,7 +50,7 @@ class TopicDeleter {
 
  private:
   // A topic that the request names by its id may have been deleted or purged already.
-  absl::StatusOr<std::vector<TopicId>> Find(int number) const {
+  absl::StatusOr<TopicId> Find(int number) const {
     const std::string& name = request_.names(number);
     if (!request_.topic_ids().empty() && request_.topic_ids_size() != request_.names_size()) {
       return MakeError(v1::INVALID_REQUEST,
@@ -61,22 +59,28 @@ class TopicDeleter {
     }
     if (request_.topic_ids().empty() || request_.topic_ids(number).empty()) return FindByName(name);
     const auto id = TopicId::FromBytes(request_.topic_ids(number));
-    if (id && image_.purged_topics().Contains(*id)) return std::vector{*id};
+    if (id && image_.purged_topics().Contains(*id)) return *id;
     const Topic* topic = id ? image_.FindTopic(*id) : nullptr;
     // The permission of the client was checked for the name.
     if (topic == nullptr || (topic->deletion ? topic->deletion->name : topic->name) != name)
       return UnknownTopic(name);
-    return std::vector{*id};
+    return *id;
   }
 
-  absl::StatusOr<std::vector<TopicId>> FindByName(const std::string& name) const {
+  absl::StatusOr<TopicId> FindByName(const std::string& name) const {
     const Topic* topic = image_.FindTopic(name);
     const auto deleted = deleted_by_name_.find(name);
     if (deleted == deleted_by_name_.end()) {
       if (topic == nullptr) return UnknownTopic(name);
-      return std::vector{topic->id};
+      return topic->id;
     }
-    if (topic == nullptr) return deleted->second;
+    if (topic == nullptr && deleted->second.size() == 1) return deleted->second.front();
+    if (topic == nullptr) {
+      return MakeError(v1::INVALID_REQUEST,
+                       absl::StrCat(deleted->second.size(), " deleted topics had the name ", name,
+                                    ". Nothing was purged. Choose one with --id; 'conclave topic "
+                                    "list --deleted' shows their ids"));
+    }
     return MakeError(
         v1::INVALID_REQUEST,
         absl::StrCat("both an existing and a deleted topic have the name ", name,

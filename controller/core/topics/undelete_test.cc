@@ -108,6 +108,7 @@ TEST_F(UndeleteTest, AnAmbiguousNameNeedsAnId) {
   EXPECT_THAT(Delete("t", /*purge=*/true).error().message(), HasSubstr("--id"));
   Delete("t");
   EXPECT_EQ(Undelete("t"), v1::INVALID_REQUEST);
+  EXPECT_THAT(Delete("t", /*purge=*/true).error().message(), HasSubstr("2 deleted topics"));
   EXPECT_EQ(Undelete("t", "", first), v1::NONE);
   EXPECT_FALSE(Delete("t", /*purge=*/true, second).has_error());
   EXPECT_EQ(image().FindTopic(second), nullptr);

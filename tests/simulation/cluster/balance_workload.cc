@@ -170,7 +170,11 @@ bool BalanceWorkload::AwaitRest() {
     if (status && (status->is_paused_by_operator() || status->bytes_per_second() > 0))
       Send(admin_methods::kAlterBalance, release);
     calm = status && IsAtRest(*status) && plane_.Active() >= 0 ? calm + 1 : 0;
-    if (calm == 3) {
+    // The balancer leaves out a rack whose disks have just failed to write. It must use them later.
+    const bool may_wait_for_rack = calm > 0 && status->blocked().empty() &&
+                                   status->running().empty() && !WaitsForBrokers(*status) &&
+                                   BreaksRackRule();
+    if (calm >= 3 && (!may_wait_for_rack || cluster_.scheduler().now() >= until)) {
       CheckGoals(*status);
       return cluster_.violation().empty();
     }
@@ -194,10 +198,12 @@ void BalanceWorkload::CheckGoals(const v1::GetBalanceResponse& status) {
   }
   for (const v1::DecommissionProgress& progress : status.decommissions())
     require(progress.remaining_replicas() == 0, v1::MOVE_REASON_DECOMMISSION);
-  const MetadataImage& image = plane_.ImageOf(plane_.Active());
-  // The administrator may have created a topic since the status.
-  require(!controller::FindRackViolations(image).contains(topic_) || !status.blocked().empty(),
-          v1::MOVE_REASON_RACKS);
+  require(!BreaksRackRule() || !status.blocked().empty(), v1::MOVE_REASON_RACKS);
+}
+
+// This ignores other topics, because the administrator may have created one since the status.
+bool BalanceWorkload::BreaksRackRule() const {
+  return controller::FindRackViolations(plane_.ImageOf(plane_.Active())).contains(topic_);
 }
 
 void BalanceWorkload::ReviveLostBrokers() {

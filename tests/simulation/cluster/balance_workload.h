@@ -51,6 +51,7 @@ class BalanceWorkload : public FaultSchedule {
   std::optional<v1::GetBalanceResponse> AskForStatus();
   // Returns false after a violation.
   bool AwaitRest();
+  bool BreaksRackRule() const;
   void CheckGoals(const v1::GetBalanceResponse& status);
 
   Cluster& cluster_;
