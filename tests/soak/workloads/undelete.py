@@ -32,23 +32,31 @@ def _delete_and_undelete(topic, topic_id):
     return is_back
 
 
+def _repeat_undeletes(topic, records):
+    """Returns the records that the topic had after its last undelete."""
+    soak = topic.episode.soak
+    topic_id = soak.ask("topic", "describe", topic.name)["topics"][0]["topic_id"]
+    committed = _committed(soak, topic.groups[0], topic.name)
+    for _ in range(3):
+        if soak.ending.is_set() or not _delete_and_undelete(topic, topic_id):
+            break
+        before, records = records, topic.read_all()
+        if lost := set(before) - set(records):
+            topic.fail("lost record", f"{len(lost)} records are missing after an undelete, such as {lost.pop()}.")
+        # A late commit of a stopped member may change an offset, but cannot remove it.
+        after = dict(_committed(soak, topic.groups[0], topic.name))
+        if any(offset is not None and after.get(partition) is None for partition, offset in committed):
+            topic.fail("lost offset", f"the offsets were {committed}, and are {after} after an undelete.")
+    return records
+
+
 def run(episode):
-    soak = episode.soak
     topic = Topic(episode, settings={"segment.bytes": "32KiB"})
     Producer(topic, episode.libraries()).start()
     Transactor(topic, episode.libraries(exactly_once=True), rest=0.5).start()
     topic.start_group(episode.libraries(skips_aborted_records=True))
     episode.work(10)
-    topic.ledger.check(topic.finish())
-    if not soak.cluster.has_undelete() or not topic.groups:
-        return
-    topic_id = soak.ask("topic", "describe", topic.name)["topics"][0]["topic_id"]
-    committed = _committed(soak, topic.groups[0], topic.name)
-    for _ in range(3):
-        if soak.ending.is_set() or not _delete_and_undelete(topic, topic_id):
-            return
-        topic.ledger.check(topic.read_all())
-        # A late commit of a stopped member may change an offset, but cannot remove it.
-        after = dict(_committed(soak, topic.groups[0], topic.name))
-        if any(offset is not None and after.get(partition) is None for partition, offset in committed):
-            topic.fail("lost offset", f"the offsets were {committed}, and are {after} after an undelete.")
+    records = topic.finish()
+    if episode.soak.cluster.has_undelete() and topic.groups:
+        records = _repeat_undeletes(topic, records)
+    topic.ledger.check(records)
