@@ -79,6 +79,11 @@ class SchemasTest(BrowserTest):
         with open(path, encoding="utf-8") as file:
             self.assertEqual(file.read().splitlines(), printed.splitlines()[::-1])
 
+    def test_a_search_by_field_without_the_registry_warns_once(self):
+        result = self.consume("orders", "--field", "city=Paris")
+        self.assertEqual((result.returncode, result.stdout), (0, ""))
+        self.assertEqual(result.stderr.count("Add --schema-registry"), 1)
+
     def test_hostile_schemas_and_records_affect_only_themselves(self):
         prefix = self.registry.prefix
         chain = {"type": "record", "name": "A", "fields": [{"name": "a", "type": ["null", "A"]}]}

@@ -290,7 +290,8 @@ class ViewsTest(BrowserTest):
         self.page.screenshot("reset")
         self.assertTrue(self.page.run("return document.querySelector('footer .btn-primary').disabled"))
         member.terminate()
-        self.page.confirm("Reset offsets")
+        self.page.click("Reset offsets", "footer button")
+        self.page.confirm("Close")
         self.page.wait(lambda: self.page.texts(".figures dd")[0] == "100", "the lag is 100")
         self.assertRegex(self.page.texts(".figures dd")[1], r"^(9|1\d) min")
         self.assertEqual(sorted(record["key"] for record in self.consumed("orders", "--group", "billing")),
@@ -310,7 +311,11 @@ class ViewsTest(BrowserTest):
         self.page.fill("Offset", "7")
         self.page.choose("Partition", "2")
         self.page.expect_row("orders / 2", "Skips 7")
-        self.page.confirm("Reset offsets")
+        self.page.click("Reset offsets", "footer button")
+        self.page.expect("Copy it now")
+        self.page.screenshot("reset-done")
+        self.assertEqual(self.page.command(), "conclave offsets set late orders --to 2:0")
+        self.page.confirm("Close")
         self.page.wait(lambda: [row[2] for row in self.page.rows()] == ["0", "0", "7"], "only partition 2 has changed")
         self.page.click("Delete group")
         self.page.confirm("Delete group")
@@ -330,7 +335,11 @@ class ViewsTest(BrowserTest):
         self.cluster.must("topic", "create", "inheriting")
         self.cluster.must("config", "set", "--broker", 1, "log.level=debug")
         self.visit("/settings")
-        self.page.expect("Defaults for topics", "Needs a restart", "on broker 1")
+        self.page.expect("Defaults for topics", "A change needs a restart", "on broker 1")
+        self.page.click("Change log.level")
+        self.page.choose("Value", "warning")
+        self.assertIn("log.level=warning", self.page.command())
+        self.page.confirm("Cancel")
         self.page.click("Change log.retention.ms")
         self.page.fill("Value", "6d")
         self.page.click("Save")
@@ -394,8 +403,26 @@ class ViewsTest(BrowserTest):
         self.page.expect_row("restored", "3", "retention.ms = 1 h")
         self.cluster.must("topic", "delete", "restored")
         self.page.click("Purge restored")
+        self.assertTrue(self.page.run("return document.querySelector('footer .btn-danger').disabled"))
+        self.page.fill("Type the name of the topic to confirm", "restored")
         self.page.confirm("Purge topic")
         self.assertNotIn("restored", self.cluster.must("topic", "list", "--deleted"))
+
+    def test_the_dialogs_notice_a_taken_name_and_a_protected_topic(self):
+        self.cluster.must("topic", "create", "taken")
+        [deleted] = self.cluster.json("topic", "delete", "taken")["topics"]
+        self.cluster.must("topic", "create", "taken", "--config", "deletion.protection=true")
+        self.visit("/topics")
+        self.page.expect_row("taken", deleted["topic_id"])
+        self.page.click("Undelete taken")
+        self.page.expect("Another topic has the name taken now.")
+        self.page.screenshot("undelete")
+        self.page.confirm("Undelete topic")
+        self.assertIn("taken-old", self.cluster.topics())
+        self.visit("/topics/taken")
+        self.page.click("Delete topic")
+        self.page.expect("This topic is protected against deletion.")
+        self.assertTrue(self.page.run("return document.querySelector('footer .btn-danger').disabled"))
 
     def test_the_reads_of_the_console_do_not_count_as_consumed(self):
         api = Api(self.console.url)
@@ -450,6 +477,7 @@ class ViewsTest(BrowserTest):
         self.page.screenshot("clients-busy")
         self.page.fill("Filter clients", "clicks")
         self.page.wait(lambda: len(self.page.rows()) == 1, "the filter finds the topic")
+        self.page.expect(f"conclave quota set --client-id '{MARKUP}' --produce")
 
     # --- Transactions, the balancer, users and ACLs
 

@@ -112,7 +112,9 @@ class KafkaClientsTest(KafkaCase):
         for member in members:
             member.subscribe(["shared"])
         wait_until(is_shared_and_read, "two members have two partitions each, and all records")
-        self.assertIn("rdkafka", self.cluster.must("group", "describe", "team"))
+        described = self.cluster.must("group", "describe", "team")
+        self.assertIn("rdkafka", described)
+        self.assertRegex(described, ", protocol (classic, generation|KIP-848, epoch) ")
         for member in members:
             member.close()
         self.kcat("-P", "-t", "shared", text="later\n")

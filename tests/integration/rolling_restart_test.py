@@ -53,7 +53,9 @@ class RollingRestartTest(unittest.TestCase):
 
     def test_stops_at_a_failure_and_can_continue(self):
         result, stderr = self.roll(f"{self.stop} && exit 5", "--nodes", "broker-2,broker-3", exit_code=1)
-        self.assertIn("stopped at broker-2: the command has failed with the exit code 5", result["error"])
+        self.assertEqual(result["error"],
+                         "the rolling restart has stopped at broker-2: your command has failed with the exit code 5")
+        self.assertIn(f"conclave: {result['error']}\n", stderr)
         self.assertIn("--nodes broker-2,broker-3\n", stderr)
 
         # Broker 3 is needed while broker 2 is down, so the command must not run for it.

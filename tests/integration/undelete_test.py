@@ -45,7 +45,10 @@ class UndeleteTest(unittest.TestCase):
     def test_a_topic_comes_back_beside_its_successor(self):
         self.create("orders", ["a", "b", "c"], "--config", "retention.ms=30d")
         self.cluster.must("offsets", "set", "billing", "orders", "--to", 2)
-        self.assertIn("conclave topic undelete orders", self.run_command("topic", "delete", "orders").stderr)
+        self.assertNotIn("hidden", self.cluster.must("group", "describe", "billing"))
+        hint = self.run_command("topic", "delete", "orders").stderr
+        self.assertIn(f"conclave topic undelete orders --id={self.deleted('orders')[0]['topic_id']}\n", hint)
+        self.assertIn("offsets of deleted topics are hidden", self.cluster.must("group", "describe", "billing"))
         self.create("orders", ["new"])
         self.assertEqual(self.offsets("billing"), {})
         self.assertEqual(self.read("orders"), ["new"])

@@ -28,6 +28,7 @@ class RecordFilter {
 
   // Selects only records whose value is JSON with this field. FieldFilter explains the condition.
   void RequireField(const std::string& condition) { fields_.emplace_back(condition); }
+  bool requires_fields() const { return !fields_.empty(); }
 
   // Returns true if the record matches all requirements.
   bool Matches(const RecordView& record) const;

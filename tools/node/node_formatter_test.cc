@@ -84,6 +84,19 @@ TEST_F(PreparedNodeTest, OneEmptyDiskOfABrokerIsFormattedOnlyOnRequest) {
   EXPECT_EQ(Format("broker-1", true), "1");
 }
 
+TEST_F(PreparedNodeTest, TheIdGivesTheRoleOfAFileWithAnotherName) {
+  std::filesystem::rename(dir_ + "/broker-1/broker.toml", dir_ + "/broker-1/conclave.toml");
+  std::filesystem::rename(dir_ + "/controller-1/controller.toml", dir_ + "/controller-1/my.conf");
+  EXPECT_EQ(NodeFiles::Load(dir_ + "/broker-1", {}).value().role, NodeRole::kBroker);
+  EXPECT_EQ(NodeFiles::Load(dir_ + "/controller-1/my.conf", {}).value().role,
+            NodeRole::kController);
+
+  std::ofstream(dir_ + "/typo") << "a.typo = 1\n[broker]\n\"id\" = 1\n";
+  EXPECT_THAT(Format("typo"), ::testing::HasSubstr("a.typo"));
+  std::ofstream(dir_ + "/no-id") << "# broker.id = 1\n";
+  EXPECT_THAT(Format("no-id"), ::testing::HasSubstr("Set either broker.id"));
+}
+
 TEST_F(PreparedNodeTest, RefusesTheFilesOfAnotherNode) {
   EXPECT_THAT(Format("admin"), ::testing::HasSubstr("there is no controller.toml or broker.toml"));
   environment_ = {"CONCLAVE_SET_BROKER_ID=2"};

@@ -113,7 +113,7 @@ void SettingReport::KeepChanged() {
 }
 
 std::vector<std::string> SettingReport::Headings() {
-  return {"SETTING", "VALUE", "ORIGIN", "APPLIES TO", "NEEDS RESTART"};
+  return {"SETTING", "VALUE", "ORIGIN", "APPLIES TO", "CHANGE NEEDS RESTART"};
 }
 
 std::vector<std::vector<std::string>> SettingReport::Rows() const {

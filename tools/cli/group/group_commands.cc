@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <cstdint>
 #include <iostream>
 #include <memory>
@@ -131,6 +132,17 @@ std::string TypeText(const Group& group) {
   return absl::StrCat(group.type(), " (", Printable(group.protocol_type()), ")");
 }
 
+// Returns the protocol of a group after a comma, or nothing if the group never had a member.
+std::string ProtocolText(const v1::GroupDescription& group) {
+  if (group.type().empty()) return "";
+  if (group.type() == "classic") return ", protocol " + TypeText(group);
+  const auto classic = std::ranges::count_if(
+      group.members(), [](const v1::MemberDescription& member) { return member.is_classic(); });
+  if (classic == 0) return ", protocol KIP-848";
+  return absl::StrCat(", protocol KIP-848 (", classic, " of ", group.members_size(),
+                      " members classic)");
+}
+
 // Names the members that have not changed their protocol yet.
 void PrintClassicMembers(const v1::GroupDescription& group) {
   if (group.type() == "classic") return;
@@ -142,11 +154,10 @@ void PrintClassicMembers(const v1::GroupDescription& group) {
 }
 
 void PrintGroup(const v1::GroupDescription& group, const GroupProgress& progress) {
-  std::cout << "group " << Printable(group.group()) << ": " << group.state()
-            << (group.type() == "classic" ? ", " + TypeText(group) + ", generation " : ", epoch ")
-            << group.epoch() << ", coordinated by broker " << group.coordinator() << ", lag "
-            << progress.LagText() << (progress.Note().empty() ? "" : " (" + progress.Note() + ")")
-            << "\n\n";
+  std::cout << "group " << Printable(group.group()) << ": " << group.state() << ProtocolText(group)
+            << (group.type() == "classic" ? ", generation " : ", epoch ") << group.epoch()
+            << ", coordinated by broker " << group.coordinator() << ", lag " << progress.LagText()
+            << (progress.Note().empty() ? "" : " (" + progress.Note() + ")") << "\n\n";
   std::vector<std::vector<std::string>> rows;
   for (const v1::MemberDescription& member : group.members()) {
     rows.push_back({member.member_id(), member.client_id(),
@@ -211,6 +222,19 @@ void PrintGroups(const Globals& globals, const Groups& groups,
   if (globals.json()) PrintJson({{"groups", json}});
 }
 
+// Explains why a group may have no offsets. It prints nothing if the request fails, because the
+// note is only a hint.
+void PrintNoteOnHiddenOffsets(AdminSession& session, const std::vector<GroupProgress>& progresses) {
+  const auto has_offsets = [](const GroupProgress& progress) { return progress.committed() > 0; };
+  if (std::ranges::all_of(progresses, has_offsets)) return;
+  const auto deleted =
+      session.Call(&client::AdminClient::ListDeletedTopics, v1::ListDeletedTopicsRequest());
+  if (!deleted.ok() || deleted->topics().empty()) return;
+  std::cout << "\nThe offsets of deleted topics are hidden, and come back with 'conclave topic "
+               "undelete'.\n'conclave topic list --deleted' shows these topics."
+            << std::endl;
+}
+
 // Describes all groups if `names` is empty.
 int DescribeGroups(const Globals& globals, const std::vector<std::string>& names) {
   return WithSession(globals, [&](AdminSession& session) -> int {
@@ -225,6 +249,7 @@ int DescribeGroups(const Globals& globals, const std::vector<std::string>& names
     }
     AddLogBounds(session, progresses);
     PrintGroups(globals, *groups, progresses);
+    if (!globals.json()) PrintNoteOnHiddenOffsets(session, progresses);
     if (names.empty() && groups->empty() && exit_code == kDone && !globals.json()) {
       std::cout << "there are no consumer groups" << std::endl;
     }

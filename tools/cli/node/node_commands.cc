@@ -148,9 +148,10 @@ void AddNodeCommands(Command& app, const Globals& globals, Run& run) {
                        int (*action)(const Globals&, const NodeArguments&)) {
     Command* command = group->AddCommand(name, help);
     command
-        ->AddOption("path", arguments->path,
-                    "Directory of the node, as 'conclave cluster prepare' writes it, or its file "
-                    "controller.toml or broker.toml")
+        ->AddOption(
+            "path", arguments->path,
+            "Configuration file of the node, or the directory that has its controller.toml, "
+            "broker.toml or conclave.toml")
         ->Check(NotEmpty())
         ->Suggest(Suggestion::kFiles)
         ->Required();

@@ -18,6 +18,7 @@
 #include "tools/cli/base/cli.h"
 #include "tools/cli/records/group_record_text.h"
 #include "tools/cli/records/record_text.h"
+#include "tools/schemas/wire_format.h"
 
 namespace conclave::tools {
 
@@ -37,6 +38,8 @@ RecordOutput::RecordOutput(std::optional<RecordTemplate> text, RecordFilter filt
 bool RecordOutput::WriteIfMatching(const client::TopicPartition& partition,
                                    const RecordView& record) {
   if (decoder_ == nullptr || partition.topic == kConsumerOffsetsTopic) {
+    if (filter_.requires_fields() && partition.topic != kConsumerOffsetsTopic)
+      WarnOnceAboutSchemaId(record);
     if (!filter_.Matches(record)) return false;
     Write(partition, record, {});
     return true;
@@ -71,6 +74,14 @@ void RecordOutput::ReportIfUndecoded(const client::TopicPartition& partition, Of
     std::cerr << "warning: further records that are not decoded get no warning; --format json "
                  "shows the error of each\n";
   }
+}
+
+void RecordOutput::WarnOnceAboutSchemaId(const RecordView& record) {
+  if (has_warned_about_schema_id_ || !schemas::FramedValueOf(record)) return;
+  has_warned_about_schema_id_ = true;
+  EndProgress();
+  std::cerr << "warning: the records seem to have a schema id, so --field may not find their "
+               "fields. Add --schema-registry URL to decode them\n";
 }
 
 void RecordOutput::Write(const client::TopicPartition& partition, const RecordView& record,

@@ -48,6 +48,7 @@ class RecordOutput {
              const schemas::DecodedRecord& decoded);
   void ReportIfUndecoded(const client::TopicPartition& partition, Offset offset, const char* name,
                          const std::optional<schemas::DecodedPart>& part);
+  void WarnOnceAboutSchemaId(const RecordView& record);
   void Put(std::string_view bytes);
   void Fail();
 
@@ -62,6 +63,7 @@ class RecordOutput {
   int error_ = 0;
   absl::Status decoder_error_;
   int64_t undecoded_parts_ = 0;
+  bool has_warned_about_schema_id_ = false;
   // Written by the command's thread and read by the thread of the progress line.
   std::atomic<uint64_t> records_{0};
   std::atomic<uint64_t> bytes_{0};

@@ -202,6 +202,12 @@ absl::StatusOr<client::ProducerRecord> RecordFromJson(const std::string& line) {
                      "{\"key\": …, \"value\": …}, and this is a value of type ",
                      json.type_name()));
   }
+  if (json.contains("key_schema_id") || json.contains("value_schema_id")) {
+    return BadRecord(
+        "the record was decoded with a schema registry (it has key_schema_id or value_schema_id), "
+        "so it lacks its original bytes. To copy such records, read them with 'conclave consume "
+        "--format json' without --schema-registry");
+  }
   client::ProducerRecord record;
   for (const auto& [name, member] : json.items()) {
     if (name == "key" || name == "value") {

@@ -92,6 +92,8 @@ TEST(RecordFromJsonTest, ReportsTheErrorAndItsPosition) {
       {R"({"value":"a","value":"b"})", "\"value\" is in the same object twice"},
       {R"({"headers":[{"key":"a","key":"b"}]})", "\"key\" is in the same object twice"},
       {R"({"timestamp":1e999})", "number overflow"},
+      {R"({"value":{"a":1},"value_schema_id":"1"})", "without --schema-registry"},
+      {R"({"key":"k","key_schema_id":"1"})", "was decoded"},
   };
   for (const auto& c : cases) {
     const absl::Status status = RecordFromJson(c.line).status();

@@ -98,11 +98,13 @@ absl::Status NodeRestarter::RunCommandFor(const RestartNode& node) {
                      node.address, "\"; give --bootstrap a listener that it has"));
   }
   std::cerr << "  Running the command for " << node.Name() << " on " << endpoint->host << std::endl;
-  return RunShellCommand(options_.command,
-                         {{"CONCLAVE_NODE_ROLE", RoleName(node.role)},
-                          {"CONCLAVE_NODE_ID", absl::StrCat(node.id)},
-                          {"CONCLAVE_NODE_HOST", endpoint->host}},
-                         waiter_.timeout());
+  const absl::Status status = RunShellCommand(options_.command,
+                                              {{"CONCLAVE_NODE_ROLE", RoleName(node.role)},
+                                               {"CONCLAVE_NODE_ID", absl::StrCat(node.id)},
+                                               {"CONCLAVE_NODE_HOST", endpoint->host}},
+                                              waiter_.timeout());
+  has_command_failed_ = !status.ok();
+  return status;
 }
 
 absl::Status NodeRestarter::RestartBroker(const RestartNode& node) {

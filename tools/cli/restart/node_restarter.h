@@ -46,6 +46,9 @@ class NodeRestarter {
   // result of WaitUntilSafeToStop().
   absl::Status Restart(const RestartNode& node);
 
+  // Returns true if the last run of the operator's command has failed.
+  bool has_command_failed() const { return has_command_failed_; }
+
  private:
   absl::Status RestartBroker(const RestartNode& node);
   absl::Status RestartController(const RestartNode& node);
@@ -57,6 +60,7 @@ class NodeRestarter {
   const Options options_;
   AdminSession& session_;
   const Waiter& waiter_;
+  bool has_command_failed_ = false;
 };
 
 }  // namespace conclave::tools

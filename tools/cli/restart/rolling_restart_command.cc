@@ -37,6 +37,7 @@ struct RestartArguments {
 struct RestartState {
   std::vector<std::string> restarted;
   std::vector<std::string> remaining;
+  bool has_command_failed = false;
 };
 
 absl::Status CheckNotInterrupted(const StopSignal& stop) {
@@ -119,7 +120,14 @@ void RestoreLeadersOrWarn(AdminSession& session) {
 
 void PrintRestartResult(const Globals& globals, bool dry_run, const RestartState& state,
                         const absl::Status& status) {
-  Report(status);
+  // The error codes describe failures of the cluster, so the operator's command gets none.
+  const std::string error =
+      state.has_command_failed ? std::string(status.message()) : Describe(status);
+  if (state.has_command_failed) {
+    std::cerr << "conclave: " << error << std::endl;
+  } else {
+    Report(status);
+  }
   if (!status.ok() && !state.remaining.empty()) {
     std::cerr << "Check " << state.remaining.front()
               << " with 'conclave cluster health' and its log. To continue, repeat the command "
@@ -135,7 +143,7 @@ void PrintRestartResult(const Globals& globals, bool dry_run, const RestartState
     return PrintJson({{"dry_run", dry_run},
                       {"restarted", array(state.restarted)},
                       {"remaining", array(state.remaining)},
-                      {"error", status.ok() ? Json() : Json(Describe(status))}});
+                      {"error", status.ok() ? Json() : Json(error)}});
   }
   if (dry_run && status.ok()) {
     std::cout << "The order would be: " << absl::StrJoin(state.remaining, ", ") << std::endl;
@@ -161,6 +169,7 @@ int RollingRestart(const Globals& globals, const RestartArguments& arguments) {
   absl::Status status = PlanRestarts(restarter, arguments.nodes, state);
   if (status.ok() && !arguments.dry_run) {
     status = RestartAll(restarter, waiter, stop, state);
+    state.has_command_failed = restarter.has_command_failed();
     if (status.ok() && state.restarted.back().starts_with(RoleName(NodeRole::kBroker))) {
       RestoreLeadersOrWarn(session);
     }

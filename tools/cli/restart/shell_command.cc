@@ -22,7 +22,7 @@ namespace {
 constexpr int kChildPollMs = 20;
 
 absl::Status CommandError(const std::string& what) {
-  return MakeError(v1::UNKNOWN_SERVER_ERROR, "the command " + what);
+  return MakeError(v1::UNKNOWN_SERVER_ERROR, "your command " + what);
 }
 
 std::vector<std::string> EnvironmentWith(const std::map<std::string, std::string>& variables) {
@@ -81,7 +81,7 @@ absl::Status RunShellCommand(const std::string& command,
       kill(pid, SIGKILL);
       return MakeError(
           v1::REQUEST_TIMED_OUT,
-          absl::StrCat("the command has not ended after ", timeout.milliseconds() / 1000,
+          absl::StrCat("your command has not ended after ", timeout.milliseconds() / 1000,
                        " s. Its shell was killed, but the programs that it has "
                        "started may still run"));
     }

@@ -16,9 +16,9 @@ TEST(ShellCommandTest, VariablesAreDataAndReplaceInheritedOnes) {
 
 TEST(ShellCommandTest, ReportsHowTheCommandHasFailed) {
   EXPECT_EQ(RunShellCommand("exit 7", {}, kAmpleTime).message(),
-            "the command has failed with the exit code 7");
+            "your command has failed with the exit code 7");
   EXPECT_EQ(RunShellCommand("kill -9 $$", {}, kAmpleTime).message(),
-            "the command was ended by signal 9");
+            "your command was ended by signal 9");
   EXPECT_EQ(ErrorCodeOf(RunShellCommand("kill -STOP $$", {}, Duration::Milliseconds(1))),
             v1::REQUEST_TIMED_OUT);
 }

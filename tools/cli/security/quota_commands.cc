@@ -1,4 +1,5 @@
 #include <cstdint>
+#include <iostream>
 #include <memory>
 #include <optional>
 #include <string>
@@ -121,6 +122,10 @@ int PrintQuotas(const Globals& globals, AdminSession& session, const v1::QuotaEn
     PrintJson({{"quotas", quotas}});
   } else {
     PrintTable({"USER", "CLIENT ID", "IP", "PRODUCE", "FETCH", "REQUESTS", "CONNECTIONS"}, rows);
+    if (!rows.empty()) {
+      std::cerr << "The limits apply to each broker separately, not to the cluster as a whole."
+                << std::endl;
+    }
   }
   return kDone;
 }

@@ -46,7 +46,8 @@ void PrintDeletion(const v1::DeleteTopicResult& topic, bool purge) {
   std::cout << (purge ? "purged " : "deleted ") << topic.name() << std::endl;
   if (topic.undeletable_for_ms() > 0) {
     std::cerr << "To take this back within " << DurationWithUnit(topic.undeletable_for_ms())
-              << ", run: conclave topic undelete " << topic.name() << std::endl;
+              << ", run: conclave topic undelete " << topic.name()
+              << " --id=" << IdText(topic.topic_id()) << std::endl;
   } else if (!topic.why_purged().empty()) {
     std::cerr << "The topic cannot be undeleted, because " << topic.why_purged() << "."
               << std::endl;

@@ -1,7 +1,7 @@
 import { call } from "../data/api";
 import type { Client, Clients } from "../data/messages";
 import { Source, useSource } from "../data/source";
-import { Badge, Card, Empty, Loaded, Notice } from "../parts/basics";
+import { Badge, Card, CommandLine, Empty, Loaded, Notice } from "../parts/basics";
 import { Link } from "../parts/router";
 import { Column, numberColumn, Table, useFilter } from "../parts/table";
 import { View } from "../parts/view";
@@ -95,13 +95,35 @@ function ClientTable({ data, matches }: { data: Clients; matches: (text: string)
   );
 }
 
+/** Shows the command for a quota. It names the client if the filter leaves only one client id. */
+function QuotaCard({ shown }: { shown: Client[] }) {
+  const ids = new Set(shown.map((client) => client.clientId));
+  const id = (ids.size === 1 && shown[0].clientId) || "CLIENT_ID";
+  return (
+    <Card title="Limit a client">
+      <div className="px-3 pb-3">
+        <p className="muted mb-2">
+          A quota slows down a client that exceeds it. The limits are per second, and apply to each broker separately.
+          Filter the list down to one client to get the command for it.
+        </p>
+        <CommandLine
+          title="The command that limits a client"
+          text={command("quota set", [], { "client-id": id, produce: "10MiB", fetch: "10MiB" })}
+        />
+      </div>
+    </Card>
+  );
+}
+
 export function ClientsView() {
   const [filter, matches] = useFilter("Filter clients");
+  const reading = useSource(clients);
   return (
     <View title="Clients" command={command("client list")}>
       <Card title="Load in the last 5 to 10 seconds" actions={filter}>
-        <Loaded reading={useSource(clients)}>{(data) => <ClientTable data={data} matches={matches} />}</Loaded>
+        <Loaded reading={reading}>{(data) => <ClientTable data={data} matches={matches} />}</Loaded>
       </Card>
+      {reading.data && <QuotaCard shown={reading.data.clients.filter((client) => matches(searchTextOf(client)))} />}
     </View>
   );
 }

@@ -57,4 +57,7 @@ export const ownSettings = (topic?: TopicSettings) =>
 export const isCompacted = (topic?: TopicSettings) =>
   topic?.configs.some((setting) => setting.key === "cleanup.policy" && setting.value.includes("compact")) ?? false;
 
+export const isProtected = (topic?: TopicSettings) =>
+  topic?.configs.some((setting) => setting.key === "deletion.protection" && setting.value === "true") ?? false;
+
 export const isInternal = (topic: string) => topic.startsWith("__");

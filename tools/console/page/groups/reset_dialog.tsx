@@ -6,7 +6,7 @@ import { Reading, useSource } from "../data/source";
 import { bind, Check, CommandLine, Field, Loaded, Notice } from "../parts/basics";
 import { Dialog } from "../parts/dialog";
 import { PartitionOptions } from "../records/query_form";
-import { visible } from "../text/bytes";
+import { visible, visibleText } from "../text/bytes";
 import { command } from "../text/command";
 import { number } from "../text/format";
 import { commitPlan, NewOffset, PartitionName, planReset, Target, undoCommands, withoutSkips } from "./reset_plan";
@@ -65,6 +65,25 @@ function useScope(group: GroupDetails) {
   return { fields, topics: topic ? [topic] : topics, partition, partitions };
 }
 
+const UndoCommands = ({ commands }: { commands: string[] }) => (
+  <CommandLine text={commands.join("\n")} title="The commands that take the reset back" />
+);
+
+/** The group does not keep its old offsets, so these commands are the only way back. */
+function ResetOutcome({ message, undo }: { message: string; undo: string[] }) {
+  if (undo.length === 0) return <Notice tone="good">The group had these offsets already, so nothing has changed.</Notice>;
+  return (
+    <>
+      <Notice tone="good">{visibleText(message)}</Notice>
+      <h3>How to take this back</h3>
+      <p className="muted">
+        Run this while the consumers are stopped. Copy it now, because the console does not keep the old offsets.
+      </p>
+      <UndoCommands commands={undo} />
+    </>
+  );
+}
+
 export function ResetDialog({ group, close }: { group: GroupDetails; close: () => void }) {
   const { name, members } = group.summary;
   const { fields, target, options } = useTarget();
@@ -78,16 +97,24 @@ export function ResetDialog({ group, close }: { group: GroupDetails; close: () =
     command("offsets set", [name, topic], { ...options, partition: scope.partition, "no-skip": neverSkips }),
   );
   const undo = undoCommands(name, plan.data ?? [], group.partitions);
+  const [outcome, setOutcome] = useState<{ message: string; undo: string[] }>();
+  const dialog = {
+    title: `Reset the offsets of ${visible(name)}`,
+    action: "Reset offsets",
+    isWide: true,
+    close,
+    submit: async () => void setOutcome({ message: await commitPlan(name, plan.data!), undo }),
+    command: commands.join("\n"),
+  };
+  if (outcome) {
+    return (
+      <Dialog {...dialog} isDone>
+        <ResetOutcome {...outcome} />
+      </Dialog>
+    );
+  }
   return (
-    <Dialog
-      title={`Reset the offsets of ${visible(name)}`}
-      action="Reset offsets"
-      isWide
-      isDisabled={!plan.data || members > 0}
-      close={close}
-      submit={() => commitPlan(name, plan.data!)}
-      command={commands.join("\n")}
-    >
+    <Dialog {...dialog} isDisabled={!plan.data || members > 0} commandTitle="The same reset as a command">
       {members > 0 && (
         <Notice
           tone="warning"
@@ -112,7 +139,7 @@ export function ResetDialog({ group, close }: { group: GroupDetails; close: () =
       {undo.length > 0 && (
         <details>
           <summary>How to take this back</summary>
-          <CommandLine text={undo.join("\n")} />
+          <UndoCommands commands={undo} />
         </details>
       )}
     </Dialog>

@@ -129,8 +129,8 @@ export function CopyButton({ text, label }: { text: string; label: string }) {
   );
 }
 
-export const CommandLine = ({ text }: { text: string }) => (
-  <div className="command" title="The command that does the same">
+export const CommandLine = ({ text, title = "The command that does the same" }: { text: string; title?: string }) => (
+  <div className="command" title={title}>
     <Icon name="terminal" />
     <code tabIndex={0}>{text}</code>
     <CopyButton text={text} label="Copy the command" />

@@ -14,7 +14,11 @@ interface DialogProps {
   isDangerous?: boolean;
   isDisabled?: boolean;
   isWide?: boolean;
+  /** The change has been made. The dialog shows only its children and a button that closes it. */
+  isDone?: boolean;
   command: string;
+  /** A heading for the command, if the dialog also shows other commands. */
+  commandTitle?: string;
   /** Makes the change, and returns the message for the user. Without a message, the dialog stays open. */
   submit: () => Promise<string | undefined>;
   close: () => void;
@@ -36,7 +40,7 @@ export function Dialog(props: DialogProps) {
   async function submit(event: FormEvent) {
     event.preventDefault();
     event.stopPropagation();
-    if (isBusy || props.isDisabled) return;
+    if (isBusy || props.isDisabled || props.isDone) return;
     setBusy(true);
     setError(undefined);
     try {
@@ -64,18 +68,21 @@ export function Dialog(props: DialogProps) {
         {error?.code === NO_CONSOLE && (
           <Notice tone="warning">The change may have been made. Check that before you try again.</Notice>
         )}
-        <CommandLine text={props.command} />
+        {props.commandTitle && <h3>{props.commandTitle}</h3>}
+        {!props.isDone && <CommandLine text={props.command} />}
         <footer>
           <button type="button" className="btn btn-plain" disabled={isBusy} onClick={props.close}>
-            Cancel
+            {props.isDone ? "Close" : "Cancel"}
           </button>
-          <button
-            className={`btn ${props.isDangerous ? "btn-danger" : "btn-primary"}`}
-            disabled={isBusy || props.isDisabled}
-          >
-            {isBusy && <span className="spinner-border spinner-border-sm" />}
-            {props.action}
-          </button>
+          {!props.isDone && (
+            <button
+              className={`btn ${props.isDangerous ? "btn-danger" : "btn-primary"}`}
+              disabled={isBusy || props.isDisabled}
+            >
+              {isBusy && <span className="spinner-border spinner-border-sm" />}
+              {props.action}
+            </button>
+          )}
         </footer>
       </form>
     </dialog>,

@@ -5,7 +5,7 @@ import { Dialog } from "../parts/dialog";
 import { command } from "../text/command";
 import { counted, sentence } from "../text/format";
 import { fromSettingInput, toSettingInput } from "../topics/setting_text";
-import { ClusterSetting, isForTopics, valueText } from "./setting_rows";
+import { choicesOf, ClusterSetting, isForTopics, valueText } from "./setting_rows";
 
 type Deletions = { deletions: { topic: string; effect: string }[]; unlistedDeletions: number };
 
@@ -33,6 +33,7 @@ export function ClusterSettingDialog(props: { setting: ClusterSetting; broker?: 
   const [input, setInput] = useState(toSettingInput(unitKey, present ?? ""));
   const [unsets, setUnsets] = useState(false);
   const value = fromSettingInput(unitKey, input);
+  const choices = choicesOf(setting);
   // A consent counts only for the change whose topics the user has seen.
   const words = unsets ? key : `${key}=${value}`;
   const [warning, setWarning] = useState<Deletions & { words: string }>();
@@ -62,7 +63,15 @@ export function ClusterSettingDialog(props: { setting: ClusterSetting; broker?: 
     >
       <p className="muted">{setting.documentation}</p>
       <Field label="Value" hint={unit ? "A number with a unit, such as 3d or 512MiB." : sentence(setting.allowedValues)}>
-        <input className="form-control mono" disabled={unsets} {...bind(input, setInput)} />
+        {choices.length > 0 ? (
+          <select className="form-select" disabled={unsets} {...bind(input, setInput)}>
+            {[...new Set([...choices, input])].map((choice) => (
+              <option key={choice}>{choice}</option>
+            ))}
+          </select>
+        ) : (
+          <input className="form-control mono" disabled={unsets} {...bind(input, setInput)} />
+        )}
       </Field>
       <Check checked={unsets} set={setUnsets}>
         {isForTopics(setting)

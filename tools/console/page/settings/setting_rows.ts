@@ -19,6 +19,10 @@ export const isForTopics = (setting: ClusterSetting) => setting.scope === "SETTI
 export const isChanged = (setting: ClusterSetting) =>
   setting.values.some(({ origin }) => origin !== "CONFIG_ORIGIN_DEFAULT");
 
+/** Returns the choices of a setting that allows only some words, or else an empty list. */
+export const choicesOf = ({ allowedValues }: Pick<ClusterSetting, "allowedValues">) =>
+  /^\S+( or \S+)+$/.test(allowedValues) ? allowedValues.split(" or ") : [];
+
 /** Returns the values of one broker, and the defaults for topics. Without a broker, returns everything. */
 export function settingsOfBroker(settings: ClusterSetting[], broker?: number) {
   return settings

@@ -1,9 +1,14 @@
 import assert from "assert";
 import test from "node:test";
-import { ClusterSetting, nodesText, settingsOfBroker, valueText } from "./setting_rows";
+import { choicesOf, ClusterSetting, nodesText, settingsOfBroker, valueText } from "./setting_rows";
 
 const on = (brokerIds: number[], controllerIds: number[] = []) => ({ origin: "", brokerIds, controllerIds });
 const setting = (fields: Partial<ClusterSetting>) => ({ unit: "", defaultRule: "", ...fields }) as ClusterSetting;
+
+test("only a list of words has choices", () => {
+  assert.deepEqual(choicesOf({ allowedValues: "delete or compact,delete" }), ["delete", "compact,delete"]);
+  assert.deepEqual(choicesOf({ allowedValues: "a path, or several separated by commas" }), []);
+});
 
 test("a broker has its own values and the defaults for topics", () => {
   const settings = [

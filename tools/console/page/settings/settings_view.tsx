@@ -67,7 +67,7 @@ function columnsFor(broker?: number): Column<ClusterSetting>[] {
       isNumber: true,
       cell: (setting) =>
         setting.needsRestart ? (
-          <span className="muted">Needs a restart</span>
+          <span className="muted">A change needs a restart</span>
         ) : (
           <ChangeButton
             look="btn-plain btn-sm"

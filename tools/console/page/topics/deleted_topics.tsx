@@ -1,5 +1,6 @@
 import { useState } from "react";
 import { call } from "../data/api";
+import { placement } from "../data/cluster";
 import { Source, useSource } from "../data/source";
 import { Badge, bind, Card, ChangeButton, Check, ClusterText, Field, Notice } from "../parts/basics";
 import { Dialog } from "../parts/dialog";
@@ -26,8 +27,17 @@ const deletedTopics = new Source(
 /** Commands take an id in URL-safe Base64 without padding. */
 const idText = (topic: DeletedTopic) => topic.topicId.replace(/\+/g, "-").replace(/\//g, "_").replace(/=/g, "");
 
+/** Returns the first free one of NAME, NAME-old, NAME-old-2 and so on. */
+function freeName(name: string, usedNames: Set<string>) {
+  let free = name;
+  for (let count = 1; usedNames.has(free); count++) free = count === 1 ? `${name}-old` : `${name}-old-${count}`;
+  return free;
+}
+
 function UndeleteDialog({ topic, close }: DialogProps) {
-  const [newName, setNewName] = useState(topic.name);
+  const usedNames = new Set(useSource(placement).data?.topics.map((each) => each.name));
+  const [typedName, setNewName] = useState<string>();
+  const newName = typedName ?? freeName(topic.name, usedNames);
   const [allowLoss, setAllowLoss] = useState(false);
   async function submit() {
     await call("UndeleteTopic", { name: topic.name, topicId: topic.topicId, newName, allowLoss });
@@ -42,6 +52,12 @@ function UndeleteDialog({ topic, close }: DialogProps) {
       submit={submit}
       command={command("topic undelete", [topic.name], options)}
     >
+      {usedNames.has(topic.name) && (
+        <Notice tone="warning" title={`Another topic has the name ${topic.name} now.`}>
+          You can undelete this topic under another name. To get the original name back, stop the clients of the new
+          topic, delete the new topic, and then undelete this one.
+        </Notice>
+      )}
       <Field label="Name" hint="The topic comes back with its records, settings and committed offsets. The ACLs of this name apply to it.">
         <input className="form-control" required {...bind(newName, setNewName)} />
       </Field>
@@ -60,16 +76,21 @@ function UndeleteDialog({ topic, close }: DialogProps) {
 }
 
 function PurgeDialog({ topic, close }: DialogProps) {
+  const [typed, setTyped] = useState("");
   return (
     <Dialog
       title={`Purge the deleted topic ${topic.name}`}
       action="Purge topic"
       isDangerous
+      isDisabled={typed !== topic.name}
       close={close}
       submit={() => deleteTopic(topic, true)}
       command={command("topic delete", [topic.name], { id: idText(topic), purge: true })}
     >
       <Notice tone="warning">This removes the records for good, and frees their disk space. You cannot undo it.</Notice>
+      <Field label="Type the name of the topic to confirm">
+        <input className="form-control" {...bind(typed, setTyped)} />
+      </Field>
     </Dialog>
   );
 }
@@ -90,6 +111,7 @@ const columns: Column<DeletedTopic>[] = [
       </>
     ),
   },
+  { title: "Id", cell: (topic) => <span className="mono">{idText(topic)}</span> },
   numberColumn("Partitions", (topic) => topic.partitions, number, true),
   timeColumn("Deleted", (topic) => topic.deletedUnixMs),
   timeColumn("Kept until", (topic) => topic.purgeUnixMs),

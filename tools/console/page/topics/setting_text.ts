@@ -40,6 +40,13 @@ export function fromSettingInput(key: string, input: string) {
     : input.trim();
 }
 
+/** Corrects the case of a topic setting's value. All choices except the timestamp types are in lower case. */
+export function withCaseOfChoice(value: string) {
+  if (!/^[a-z][a-z\d,]*$/i.test(value)) return value;
+  const lower = value.toLowerCase();
+  return ["CreateTime", "LogAppendTime"].find((choice) => choice.toLowerCase() === lower) ?? lower;
+}
+
 /** Marks a number of records that is not exact, as `conclave topic list` does. */
 export function recordCountText(usage: TopicRates | undefined, partitions: number, isCompacted: boolean) {
   if (!usage || usage.silentPartitions >= partitions) return UNKNOWN;

@@ -6,7 +6,7 @@ import { Dialog } from "../parts/dialog";
 import { navigate } from "../parts/router";
 import { command } from "../text/command";
 import { counted, duration, sentence } from "../text/format";
-import { fromSettingInput, settingText, toSettingInput } from "./setting_text";
+import { fromSettingInput, settingText, toSettingInput, withCaseOfChoice } from "./setting_text";
 
 type Close = { close: () => void };
 type TopicResults = { topics: { error?: ItemError }[] };
@@ -82,7 +82,7 @@ export async function deleteTopic({ name, topicId }: { name: string; topicId: st
   return `The topic ${name} was purged${result.whyPurged ? `, because ${result.whyPurged}` : ""}.`;
 }
 
-export function DeleteTopicDialog({ topic, close }: { topic: Topic } & Close) {
+export function DeleteTopicDialog({ topic, isProtected, close }: { topic: Topic; isProtected: boolean } & Close) {
   const [typed, setTyped] = useState("");
   const [purge, setPurge] = useState(false);
   async function submit() {
@@ -95,23 +95,31 @@ export function DeleteTopicDialog({ topic, close }: { topic: Topic } & Close) {
       title={`Delete the topic ${topic.name}`}
       action="Delete topic"
       isDangerous
-      isDisabled={typed !== topic.name}
+      isDisabled={isProtected || typed !== topic.name}
       close={close}
       submit={submit}
       command={command("topic delete", [topic.name], { purge })}
     >
-      <Notice tone="warning">
-        This deletes all records in {counted(topic.partitions.length, "partition")}.{" "}
-        {purge
-          ? "You cannot undo it."
-          : "By default, you can undelete the topic for an hour, unless a disk needs the room earlier."}
-      </Notice>
-      <Check checked={purge} set={setPurge}>
-        Purge the records for good
-      </Check>
-      <Field label="Type the name of the topic to confirm">
-        <input className="form-control" {...bind(typed, setTyped)} />
-      </Field>
+      {isProtected ? (
+        <Notice tone="neutral" title="This topic is protected against deletion.">
+          It has the setting deletion.protection=true. To delete the topic, first change this in its tab Settings.
+        </Notice>
+      ) : (
+        <>
+          <Notice tone="warning">
+            This deletes all records in {counted(topic.partitions.length, "partition")}.{" "}
+            {purge
+              ? "You cannot undo it."
+              : "By default, you can undelete the topic for an hour, unless a disk needs the room earlier."}
+          </Notice>
+          <Check checked={purge} set={setPurge}>
+            Purge the records for good
+          </Check>
+          <Field label="Type the name of the topic to confirm">
+            <input className="form-control" {...bind(typed, setTyped)} />
+          </Field>
+        </>
+      )}
     </Dialog>
   );
 }
@@ -150,7 +158,7 @@ export function SettingDialog({ topic, setting, close }: { topic: string; settin
   const { key } = setting;
   const [input, setInput] = useState(toSettingInput(key, setting.value));
   const [usesDefault, setUsesDefault] = useState(false);
-  const value = fromSettingInput(key, input);
+  const value = withCaseOfChoice(fromSettingInput(key, input));
   // The cluster decides whether a change can delete records. A consent counts only for the value that it has refused.
   const change = usesDefault ? "default" : `=${value}`;
   const [refusal, setRefusal] = useState<{ change: string; text: string }>();

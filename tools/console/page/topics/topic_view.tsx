@@ -2,7 +2,7 @@ import { useContext, useMemo, useState } from "react";
 import { placement } from "../data/cluster";
 import type { Move, Topic } from "../data/messages";
 import { useSource } from "../data/source";
-import { isCompacted, isInternal, settingsSource, usageSource } from "../data/topics";
+import { isCompacted, isInternal, isProtected, settingsSource, usageSource } from "../data/topics";
 import { GroupsOfTopic } from "../groups/groups_view";
 import { ChangeButton, Empty, Figures, Loaded, SessionContext } from "../parts/basics";
 import { Link, topicUrl, useUrl } from "../parts/router";
@@ -35,7 +35,12 @@ function ExistingTopic({ topic, moves, tab }: { topic: Topic; moves: Move[]; tab
   const [sentRecords, setSentRecords] = useState(0);
   const actions = !isInternal(name) && (
     <>
-      <ChangeButton icon="delete" dialog={(close) => <DeleteTopicDialog topic={topic} close={close} />}>
+      <ChangeButton
+        icon="delete"
+        dialog={(close) => (
+          <DeleteTopicDialog topic={topic} isProtected={isProtected(settings.data?.get(name))} close={close} />
+        )}
+      >
         Delete topic
       </ChangeButton>
       <ChangeButton
