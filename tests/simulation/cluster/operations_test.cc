@@ -287,7 +287,8 @@ class Operations : public Scenario {
     v1::DeleteTopicsRequest remove;
     remove.add_names("made");
     EXPECT_EQ(Try(admin_methods::kDeleteTopics, remove).topics(0).error().code(), v1::NONE);
-    EXPECT_EQ(Try(admin_methods::kListDeletedTopics, v1::ListDeletedTopicsRequest()).topics_size(), 1);
+    EXPECT_EQ(Try(admin_methods::kListDeletedTopics, v1::ListDeletedTopicsRequest()).topics_size(),
+              1);
     v1::UndeleteTopicRequest undelete;
     undelete.set_name("made");
     EXPECT_EQ(Try(admin_methods::kUndeleteTopic, undelete).partitions(), 4);

@@ -33,9 +33,9 @@
 #include "tests/simulation/cluster/removal_workload.h"
 #include "tests/simulation/cluster/settings_workload.h"
 #include "tests/simulation/cluster/transactions/transaction_workload.h"
+#include "tests/simulation/cluster/undelete_workload.h"
 #include "tests/simulation/controllers/quorum_workload.h"
 #include "tests/simulation/controllers/upgrade_workload.h"
-#include "tests/simulation/cluster/undelete_workload.h"
 
 namespace conclave::cluster_sim {
 namespace {
@@ -100,7 +100,8 @@ class Run : private control_sim::ControlPlane::Observer {
       if (swarm_.balances) balance.Begin();
       SettingsWorkload settings(cluster_, random_.Fork("settings"), result_.coverage);
       if (swarm_.changes_settings) settings.Begin();
-      if (swarm_.undeletes) undeletes_.emplace(cluster_, random_.Fork("undelete"), result_.coverage).Begin();
+      if (swarm_.undeletes)
+        undeletes_.emplace(cluster_, random_.Fork("undelete"), result_.coverage).Begin();
       cluster_.RunFor(swarm_.faults_for);
       if (undeletes_) undeletes_->End();
       settings.End();

@@ -275,7 +275,8 @@ TEST_P(TransactionScenario, AnUndeletedTopicHasTheOutcomeOfTransactionsThatEnded
     End(commit);
     plane().Start(leader);
     ASSERT_EQ(cluster_.UndeleteTopic(undelete), "");
-    ASSERT_TRUE(cluster_.RunUntil(kTimeout, [&] { return cluster_.IsWhole("u") && IsStable("u"); }));
+    ASSERT_TRUE(
+        cluster_.RunUntil(kTimeout, [&] { return cluster_.IsWhole("u") && IsStable("u"); }));
     cluster_.RunFor(Duration::Seconds(1));
   }
   EXPECT_THAT(Read("u"), ElementsAre("committed"));

@@ -4,8 +4,8 @@
 #include <optional>
 #include <string>
 
-#include "tests/simulation/cluster/scenario.h"
 #include "common/network/rpc/produce_payloads.h"
+#include "tests/simulation/cluster/scenario.h"
 
 namespace conclave::cluster_sim {
 namespace {
@@ -27,9 +27,13 @@ class UndeleteScenario : public Scenario {
     for (int node = kFirstBroker; node < plane().nodes(); ++node) plane().Start(node);
   }
   bool AwaitWhole(const std::string& topic) {
-    return cluster_.RunUntil(Duration::Seconds(90), [&] { return cluster_.IsWhole(topic) && cluster_.EndOf(topic, 0) > Offset(0); });
+    return cluster_.RunUntil(Duration::Seconds(90), [&] {
+      return cluster_.IsWhole(topic) && cluster_.EndOf(topic, 0) > Offset(0);
+    });
   }
-  bool HasLog(int broker, const std::string& name) { return plane().DiskOf(broker).Exists("data/" + name).value(); }
+  bool HasLog(int broker, const std::string& name) {
+    return plane().DiskOf(broker).Exists("data/" + name).value();
+  }
 };
 
 TEST_P(UndeleteScenario, TwoTopicsWithOneNameKeepTheirRecordsThroughAPowerLoss) {
@@ -40,7 +44,10 @@ TEST_P(UndeleteScenario, TwoTopicsWithOneNameKeepTheirRecordsThroughAPowerLoss) 
   v1::ProduceRequest request;
   request.add_partitions()->set_topic("t");
   request.mutable_partitions(0)->add_records()->set_value("new");
-  ASSERT_FALSE(Ask(cluster_.LeaderOf("t", 0), produce_methods::kProduce, request).value().partitions(0).has_error());
+  ASSERT_FALSE(Ask(cluster_.LeaderOf("t", 0), produce_methods::kProduce, request)
+                   .value()
+                   .partitions(0)
+                   .has_error());
   RestartBrokersAfterPowerLoss();
   ASSERT_TRUE(AwaitWhole("t"));
   EXPECT_THAT(Undelete(), HasSubstr("--as NEW"));
@@ -74,7 +81,8 @@ TEST_P(UndeleteScenario, ADiskThatNeedsTheRoomEndsTheWait) {
   ASSERT_TRUE(HasLog(kFirstBroker, "t-0"));
   plane().DiskOf(kFirstBroker).SetCapacity(500 << 20);
   EXPECT_TRUE(cluster_.RunUntil(Duration::Seconds(6), [&] {
-    return !HasLog(kFirstBroker, "t-0") && plane().DiskOf(kFirstBroker).List("data/deleted").value().empty();
+    return !HasLog(kFirstBroker, "t-0") &&
+           plane().DiskOf(kFirstBroker).List("data/deleted").value().empty();
   }));
   EXPECT_THAT(Undelete(), HasSubstr("purged"));
 }

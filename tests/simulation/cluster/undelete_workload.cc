@@ -2,6 +2,7 @@
 
 #include <iterator>
 #include <utility>
+
 #include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/network/rpc/admin_methods.h"
@@ -23,8 +24,11 @@ constexpr Duration kUndoneWithin = Duration::Seconds(60);
 using control_sim::ControlPlane;
 
 UndeleteWorkload::UndeleteWorkload(Cluster& cluster, const Random& random, Coverage& coverage)
-    : FaultSchedule(cluster.scheduler(), random), cluster_(cluster), coverage_(coverage),
-      coordinator_({.bootstrap = cluster.plane().BrokerEndpoints()}, kUndoGroup, cluster.transport(), cluster.executor(), random.Fork("coordinator")) {
+    : FaultSchedule(cluster.scheduler(), random),
+      cluster_(cluster),
+      coverage_(coverage),
+      coordinator_({.bootstrap = cluster.plane().BrokerEndpoints()}, kUndoGroup,
+                   cluster.transport(), cluster.executor(), random.Fork("coordinator")) {
   After(Duration(), [this] { Create(); });
   AddFault(1, 4, [this] { Create(); });
   AddFault(1, 2, [this] { Delete(); });
@@ -35,7 +39,8 @@ UndeleteWorkload::UndeleteWorkload(Cluster& cluster, const Random& random, Cover
 }
 
 template <class Request, class Response, class Done>
-void UndeleteWorkload::Call(const Method<Request, Response>& method, const Request& request, Done done, int broker) {
+void UndeleteWorkload::Call(const Method<Request, Response>& method, const Request& request,
+                            Done done, int broker) {
   if (broker < 0) broker = cluster_.plane().AnyBroker(random());
   CallMethod(cluster_.transport(), ControlPlane::EndpointTextOf(broker), method, request,
              {.deadline = cluster_.scheduler().now() + kUndoTimeout}, cluster_.executor(),
@@ -47,7 +52,8 @@ void UndeleteWorkload::Call(const Method<Request, Response>& method, const Reque
 std::optional<Topic> UndeleteWorkload::AnyTopic() {
   const int broker = cluster_.plane().AnyBroker(random());
   if (topics_.empty() || !cluster_.plane().IsUp(broker)) return std::nullopt;
-  const TopicId id = std::next(topics_.begin(), static_cast<int>(random().Below(topics_.size())))->first;
+  const TopicId id =
+      std::next(topics_.begin(), static_cast<int>(random().Below(topics_.size())))->first;
   const Topic* topic = cluster_.plane().ImageOf(broker).FindTopic(id);
   return topic == nullptr ? std::nullopt : std::optional(*topic);
 }
@@ -69,7 +75,8 @@ void UndeleteWorkload::Delete() {
   request.add_topic_ids(topic->id.ToBytes());
   request.set_purge(random().Chance(0.1));
   if (request.purge()) topics_.erase(topic->id);
-  cluster_.plane().WriteTrace(absl::StrCat(request.purge() ? "purge " : "delete ", topic->name, " ", topic->id.ToString()));
+  cluster_.plane().WriteTrace(
+      absl::StrCat(request.purge() ? "purge " : "delete ", topic->name, " ", topic->id.ToString()));
   Call(admin_methods::kDeleteTopics, request, [this](const v1::DeleteTopicsResponse& response) {
     coverage_.Count("deleted topics kept", response.topics(0).undeletable_for_ms() > 0);
   });
@@ -82,10 +89,13 @@ void UndeleteWorkload::Undelete() {
   request.set_name(topic->deletion->name);
   request.set_topic_id(topic->id.ToBytes());
   if (random().Chance(0.5)) request.set_new_name(AnyName());
-  cluster_.plane().WriteTrace(absl::StrCat("undelete ", topic->id.ToString(), " ", request.new_name()));
-  Call(admin_methods::kUndeleteTopic, request, [this, old_name = request.name()](const v1::UndeleteTopicResponse& response) {
-    coverage_.Count(response.name() == old_name ? "topics undeleted" : "topics undeleted under another name");
-  });
+  cluster_.plane().WriteTrace(
+      absl::StrCat("undelete ", topic->id.ToString(), " ", request.new_name()));
+  Call(admin_methods::kUndeleteTopic, request,
+       [this, old_name = request.name()](const v1::UndeleteTopicResponse& response) {
+         coverage_.Count(response.name() == old_name ? "topics undeleted"
+                                                     : "topics undeleted under another name");
+       });
 }
 
 void UndeleteWorkload::Write() {
@@ -115,7 +125,8 @@ void UndeleteWorkload::Commit() {
   coordinator_.Call<v1::CommitOffsetsRequest, v1::CommitOffsetsResponse>(
       group_methods::kCommitOffsets, request, cluster_.scheduler().now() + kUndoTimeout, nullptr,
       [this, id = topic->id](const absl::StatusOr<v1::CommitOffsetsResponse>& response) {
-        if (response.ok() && response->offsets(0).error().code() == v1::NONE && topics_.contains(id))
+        if (response.ok() && response->offsets(0).error().code() == v1::NONE &&
+            topics_.contains(id))
           topics_[id].has_committed_offset = true;
       });
 }
@@ -126,7 +137,8 @@ void UndeleteWorkload::List() {
   for (const auto& [id, written] : topics_) request.add_topic_ids(id.ToBytes());
   Call(metadata_methods::kGetMetadata, request, [this](const v1::GetMetadataResponse& response) {
     for (const v1::TopicMetadata& topic : response.topics()) {
-      if (topic.name().find('~') != std::string::npos) cluster_.Break("a client can see the deleted topic " + topic.name());
+      if (topic.name().find('~') != std::string::npos)
+        cluster_.Break("a client can see the deleted topic " + topic.name());
     }
   });
 }
@@ -139,7 +151,8 @@ bool UndeleteWorkload::CheckFinal() {
   for (const auto& [id, written] : topics_) {
     const std::optional<Topic> topic = AwaitVisible(id);
     if (!cluster_.violation().empty()) return false;
-    coverage_.Count(topic ? "topics checked after undeletes" : "deleted topics purged by the cluster");
+    coverage_.Count(topic ? "topics checked after undeletes"
+                          : "deleted topics purged by the cluster");
     if (!topic) continue;
     CheckRecords(*topic, written);
     if (written.has_committed_offset) CheckOffset(*topic);
@@ -150,7 +163,8 @@ bool UndeleteWorkload::CheckFinal() {
 std::optional<Topic> UndeleteWorkload::AwaitVisible(TopicId id) {
   std::string why = "no controller is active";
   const MonotonicTime until = cluster_.scheduler().now() + kUndoneWithin;
-  for (; cluster_.violation().empty() && cluster_.scheduler().now() < until; cluster_.RunFor(Duration::Milliseconds(200))) {
+  for (; cluster_.violation().empty() && cluster_.scheduler().now() < until;
+       cluster_.RunFor(Duration::Milliseconds(200))) {
     if (cluster_.plane().Active() < 0) continue;
     const Topic* topic = cluster_.plane().ImageOf(cluster_.plane().Active()).FindTopic(id);
     if (topic == nullptr) return std::nullopt;
@@ -175,8 +189,10 @@ void UndeleteWorkload::CheckRecords(const Topic& topic, const Written& written) 
   cluster_.RunUntil(kUndoneWithin, [&] { return cluster_.EndOf(topic.name, 0) > last; });
   const auto values = cluster_.ReadAll(topic.name, 0);
   for (const auto& [offset, value] : written.records) {
-    if (static_cast<size_t>(offset) < values.size() && values[static_cast<size_t>(offset)] == value) continue;
-    return cluster_.Break(absl::StrCat("an undeleted topic lacks its acknowledged record at offset ", offset));
+    if (static_cast<size_t>(offset) < values.size() && values[static_cast<size_t>(offset)] == value)
+      continue;
+    return cluster_.Break(
+        absl::StrCat("an undeleted topic lacks its acknowledged record at offset ", offset));
   }
 }
 
@@ -188,14 +204,20 @@ void UndeleteWorkload::CheckOffset(const Topic& topic) {
   std::optional<absl::StatusOr<v1::FetchOffsetsResponse>> answer;
   const auto is_known = [](const v1::FetchOffsetsResponse& response) {
     // The coordinator may not have received the new name yet.
-    return response.offsets(0).has_error() ? MakeError(v1::COORDINATOR_LOAD_IN_PROGRESS, response.offsets(0).error().message()) : absl::OkStatus();
+    return response.offsets(0).has_error()
+               ? MakeError(v1::COORDINATOR_LOAD_IN_PROGRESS, response.offsets(0).error().message())
+               : absl::OkStatus();
   };
   coordinator_.Call<v1::FetchOffsetsRequest, v1::FetchOffsetsResponse>(
       group_methods::kFetchOffsets, request, cluster_.scheduler().now() + kUndoneWithin, is_known,
       [&answer](auto result) { answer = std::move(result); });
-  if (!cluster_.RunUntil(kUndoneWithin * 2, [&] { return answer.has_value(); })) return cluster_.Break("no answer to a read of offsets");
-  if (!answer->ok()) return cluster_.Break("cannot read the offset of an undeleted topic: " + Describe(answer->status()));
-  if ((*answer)->offsets(0).offset() != kCommittedOffset) cluster_.Break("an undeleted topic has lost its committed offset");
+  if (!cluster_.RunUntil(kUndoneWithin * 2, [&] { return answer.has_value(); }))
+    return cluster_.Break("no answer to a read of offsets");
+  if (!answer->ok())
+    return cluster_.Break("cannot read the offset of an undeleted topic: " +
+                          Describe(answer->status()));
+  if ((*answer)->offsets(0).offset() != kCommittedOffset)
+    cluster_.Break("an undeleted topic has lost its committed offset");
 }
 
 }  // namespace conclave::cluster_sim

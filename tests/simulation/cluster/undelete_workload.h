@@ -5,6 +5,7 @@
 #include <map>
 #include <optional>
 #include <string>
+
 #include "client/group/coordinator_caller.h"
 #include "common/base/random/random.h"
 #include "common/network/rpc/method.h"
@@ -47,7 +48,8 @@ class UndeleteWorkload : public FaultSchedule {
   std::string AnyName() { return "undo-" + std::to_string(random().Below(3)); }
   // Sends one request to `broker`, or to any broker. Calls `done` only after a success.
   template <class Request, class Response, class Done>
-  void Call(const Method<Request, Response>& method, const Request& request, Done done, int broker = -1);
+  void Call(const Method<Request, Response>& method, const Request& request, Done done,
+            int broker = -1);
 
   // Returns the topic as the active controller knows it; nullopt if it has been purged.
   std::optional<Topic> AwaitVisible(TopicId id);
