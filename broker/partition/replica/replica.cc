@@ -52,7 +52,7 @@ void Replica::Rename(std::string topic, std::shared_ptr<TopicTraffic> traffic) {
   topic_ = std::move(topic);
   name_ = log::PartitionDirectoryName(topic_, identity_.partition);
   options_.traffic = std::move(traffic);
-  NotifyReaders();
+  has_changed_ = true;
 }
 
 Offset Replica::high_watermark() const {

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "common/network/rpc/fetch_payloads.h"
 #include "common/network/rpc/produce_payloads.h"
 #include "tests/simulation/cluster/scenario.h"
 
@@ -71,6 +72,25 @@ TEST_P(UndeleteScenario, AnUndeleteWithoutTheOnlyReplicaNeedsAFlag) {
   ASSERT_EQ(Undelete("", /*allow_loss=*/true), "");
   plane().Start(leader);
   ExpectWholeAndNothingLost();
+}
+
+TEST_P(UndeleteScenario, ADeletionEndsAFetchThatWaits) {
+  ASSERT_EQ(cluster_.CreateTopic("t", 1, 3), "");
+  v1::FetchRequest request;
+  request.add_partitions()->set_topic("t");
+  request.set_min_bytes(1);
+  request.set_max_wait_ms(20'000);
+  std::optional<v1::ErrorCode> code;
+  CallMethod(cluster_.transport(), ControlPlane::EndpointTextOf(cluster_.LeaderOf("t", 0)),
+             fetch_methods::kFetch, request, {.deadline = cluster_.scheduler().now() + kTimeout},
+             cluster_.executor(), [&code](const absl::StatusOr<v1::FetchResponse>& response) {
+               code = response.value().partitions(0).error().code();
+             });
+  cluster_.RunFor(Duration::Seconds(1));
+  ASSERT_EQ(code, std::nullopt);
+  ASSERT_EQ(cluster_.DeleteTopic("t"), "");
+  cluster_.RunFor(Duration::Seconds(1));
+  EXPECT_EQ(code, v1::UNKNOWN_TOPIC_OR_PARTITION);
 }
 
 TEST_P(UndeleteScenario, ADiskThatNeedsTheRoomEndsTheWait) {
