@@ -54,7 +54,8 @@ void FollowDeletedTopics(GroupRuntime& runtime, const PresentMembers& members,
     if (is_marked) undeleted.insert(partition.topic);
   }
   if (records.empty()) return;
-  // The marks must stay until the members are gone.
+  // The members must be removed before the offsets lose the mark of the deletion. Otherwise a new
+  // coordinator could miss the undelete.
   if (ReadsAnyOf(members, name, undeleted)) RemoveKafkaMembers(runtime, members, name, now);
   RecordWriter writer = runtime.NewWriter(now);
   for (GroupRecord& record : records) writer.Put(std::move(record));

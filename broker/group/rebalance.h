@@ -16,7 +16,7 @@ namespace conclave::group {
 std::set<std::string> SubscribedTopics(const MemberDescription& member, const TopicView& topics);
 
 // Returns the assignor that most members request. If several are equally popular, the first one in
-// the enumeration wins. Classic members have no vote.
+// the enumeration wins. The assignors of members with the classic protocol do not count.
 Assignor ChosenAssignor(const Group& group);
 
 // Commits offset 0 for partitions that are newer than the current targets: partitions that were

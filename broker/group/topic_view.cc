@@ -48,7 +48,8 @@ bool MatchesAnyTopic(const std::string& pattern, const std::set<std::string>& to
 void TopicView::Set(const std::string& name, std::optional<TopicInfo> topic) {
   if (by_name_.contains(name) != topic.has_value()) matches_.clear();
   if (const auto before = by_name_.find(name); before != by_name_.end()) {
-    // An undeleted topic may have got its new name already.
+    // After an undelete under another name, the entry for this id may have the new name already,
+    // and must then stay.
     const auto named = by_id_.find(before->second.id);
     if (named != by_id_.end() && named->second.name == name) by_id_.erase(named);
     by_name_.erase(before);

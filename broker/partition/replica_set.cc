@@ -230,7 +230,8 @@ log::PartitionIdentity ReplicaSet::StoredIdentityOf(const PartitionId& id) const
   if (const Replica* replica = partitions_.FindReplica(id)) return replica->identity();
   const DamagedLog* damaged = partitions_.FindDamagedLog(id);
   if (damaged != nullptr && !damaged->identity.topic.empty()) return damaged->identity;
-  // Only a checkpoint knows this log. Another topic may be stored under the topic's name.
+  // The log is missing, and its stored name is unknown. Another topic may be stored under the
+  // topic's name.
   const std::string& name = image_.FindTopic(id.topic)->name;
   const bool may_be_taken = image_.feature_level() >= kUndeleteLevel;
   return {may_be_taken ? log::UniqueTopicName(name, id.topic) : name, id.topic, id.index};
@@ -564,7 +565,7 @@ void ReplicaSet::ApplyRetention() {
       [this](Replica& replica) {
         // The settings of an unconfirmed leader may be outdated.
         if (!has_roles_ || replica.leader() == nullptr || !lease_.Holds(replica)) return true;
-        // Nobody can correct the settings of a deleted topic.
+        // Retention skips a deleted topic, because nobody could correct its settings.
         if (image_.FindVisibleTopic(replica.id().topic) == nullptr) return true;
         ReplicaHandle(pending_, &replica)->ApplyRetention();
         return true;

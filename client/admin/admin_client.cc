@@ -53,7 +53,8 @@ void AdminClient::DeleteTopics(v1::DeleteTopicsRequest request,
     return Call(admin_methods::kDeleteTopics, std::move(request), Repeatable::kYes,
                 std::move(done));
   }
-  // The controller must see that a purge has no id, because a deleted topic may have the same name.
+  // A purge is sent without an id, so that the controller can refuse it if several topics have the
+  // name.
   if (request.purge())
     return Call(admin_methods::kDeleteTopics, std::move(request), Repeatable::kNo, std::move(done));
   v1::DescribeTopicsRequest describe;

@@ -22,10 +22,10 @@ std::string TlsFolderName(NodeRole role);
 
 // What the configuration of a node says about its files and its cluster.
 struct NodeFiles {
-  // `path` is a configuration file, or a directory that has exactly one file with the name of
-  // ConfigFileName(), or else conclave.toml. If the name does not give the role, the setting
-  // broker.id or node.id does. `environment` is as for LoadSettings(). Returns INVALID_CONFIG
-  // otherwise, and for settings that the node would refuse.
+  // `path` is a configuration file or a directory. A directory must have either broker.toml or
+  // controller.toml, or else conclave.toml. A file with another name belongs to a broker if it sets
+  // broker.id, and to a controller if it sets node.id. `environment` is as for LoadSettings().
+  // Returns INVALID_CONFIG otherwise, and for settings that the node would refuse.
   static absl::StatusOr<NodeFiles> Load(const std::string& path,
                                         const std::vector<std::string>& environment);
 

@@ -24,8 +24,8 @@ absl::Status CheckMemberFits(const std::string& name, const ClassicGeneration& g
                              const std::string& protocol_type, const ClassicMember& member,
                              const std::string& known_id, const CoordinatorConfig& config);
 
-// Does the same for a group of type `consumer`. Its classic members must meet the same conditions,
-// because the group becomes a classic one when its other members have left.
+// Checks that a classic member may join a group of type `consumer`. Its classic members must meet
+// the same conditions, because the group becomes a classic one when its other members have left.
 absl::Status CheckMemberFits(const std::string& name, const Group& group,
                              const std::string& protocol_type, const ClassicMember& member,
                              const std::string& known_id, const CoordinatorConfig& config);

@@ -72,7 +72,7 @@ class RandomMigrationRun {
     std::map<std::string, std::string> plan = {};
     std::optional<RequestId> call = {};
     MonotonicTime sent_at = {};
-    // Until then, the coordinator cannot have removed the member.
+    // The coordinator cannot have removed the member before this time.
     MonotonicTime safe_until = {};
   };
   struct Owner {
@@ -153,7 +153,7 @@ class RandomMigrationRun {
     }
   }
 
-  // Assigns the partitions in turn, and holds back those that another member still owns.
+  // Assigns the partitions round-robin, but leaves out those that another member still owns.
   static std::map<std::string, std::string> PlanFor(const v1::JoinGroupResponse& joined) {
     std::map<std::string, std::string> plan;
     for (int i = 0; i < joined.members_size(); ++i) {

@@ -44,7 +44,7 @@ class MixedGroups {
   // Errors: UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID.
   absl::StatusOr<const Member*> FindClassic(const MemberName& name,
                                             const std::string& instance_id) const;
-  // Also returns ILLEGAL_GENERATION.
+  // Works like FindClassic(), and returns ILLEGAL_GENERATION if the member has another generation.
   absl::StatusOr<const Member*> FindInGeneration(const MemberName& name,
                                                  const std::string& instance_id,
                                                  int32_t generation) const;

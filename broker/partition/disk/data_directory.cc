@@ -151,7 +151,7 @@ absl::Status DataDirectory::Scan() {
   return CheckNoLogTwice();
 }
 
-// Only an operator can cause this, by copying a log here that had another name in its directory.
+// A log can exist twice only if an operator has copied it here under another name.
 absl::Status DataDirectory::CheckNoLogTwice() const {
   std::map<PartitionId, const Found*> first;
   for (const Found& found : found_) {

@@ -37,7 +37,8 @@ class LogCreator {
     std::function<std::optional<log::PartitionIdentity>(const PartitionId&)> identity_of;
     // Returns true if the partition must wait until Resume() is called.
     std::function<bool(const PartitionId&)> must_wait;
-    // Is called for each group of logs, when none of them must wait.
+    // Returns the rules for the names of new logs. It is called just before a group of logs is
+    // created.
     std::function<LogNaming()> naming = [] { return LogNaming(); };
     // Receives each new log, or the error. OUT_OF_RESOURCES is temporary.
     std::function<void(const log::PartitionIdentity&, OpenedLog)> on_created;

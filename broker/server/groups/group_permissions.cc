@@ -114,7 +114,8 @@ auto GroupPermissions::Screen(v1::ConsumerHeartbeatRequest& request) const
 
 auto GroupPermissions::Screen(v1::SyncGroupRequest&) const
     -> absl::StatusOr<Screened<v1::SyncGroupResponse>> {
-  // Otherwise a classic member could find out which topics exist by subscribing to them.
+  // This removes forbidden topics from the assignment. Otherwise a classic member could find out
+  // which topics exist by subscribing to them.
   return Screened<v1::SyncGroupResponse>{
       false, [self = *this](v1::SyncGroupResponse& response) {
         if (!response.is_from_coordinator()) return;

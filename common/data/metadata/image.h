@@ -134,7 +134,7 @@ class MetadataImage {
   void RemoveBroker(BrokerId id);
   void PutTopic(Topic topic);
   Topic TakeTopic(TopicId id);
-  // Gives a topic another name and deletion. `name` is the value for Topic::name.
+  // Sets Topic::name and Topic::deletion, and updates the indexes.
   void RenameTopic(TopicId id, std::string name, std::optional<TopicDeletion> deletion);
   void IndexName(const Topic& topic);
   void UnindexName(const Topic& topic);

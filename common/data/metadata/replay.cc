@@ -319,7 +319,8 @@ absl::Status MetadataReplay::ReplayTopicChange(const v1::TopicRecord& record) {
     return InvalidRecord(absl::StrCat("topic ", id->ToString(),
                                       topic->deletion ? " is deleted already" : " is not deleted"));
   }
-  // The settings in effect would change, because internal topics get no defaults.
+  // Internal topics get no defaults, so a change to or from an internal name would change the
+  // settings in effect.
   if (IsInternalTopicName(topic->name) || IsInternalTopicName(record.name()))
     return InvalidRecord("an internal topic can only be purged, and never be undeleted");
   RETURN_IF_ERROR(CheckNameOf(record));

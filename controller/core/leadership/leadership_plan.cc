@@ -107,7 +107,8 @@ std::vector<PartitionId> LeadershipPlan::PartitionsIn(BrokerId broker,
 bool LeadershipPlan::IsUncleanAllowed(const PartitionId& id) const {
   if (unclean_once_.contains(id) || unclean_.contains(id.topic)) return true;
   const Topic& topic = *image_.FindTopic(id.topic);
-  // Nobody waits for a deleted topic, and an undelete must be able to report the loss.
+  // A deleted topic has no unclean elections: no client needs it, and an undelete must be able to
+  // report a possible loss.
   return !topic.deletion && IsUncleanElectionEnabled(topic.configs) &&
          IsUncleanElectionEnabled(WithRequiredTopicConfigs(topic.name, topic.configs));
 }

@@ -143,7 +143,7 @@ class TopicDeleter {
   const Requester requester_;
   const DeletedTopicPolicy policy_;
   const Now now_;
-  // Empty unless the request purges.
+  // This map is filled only if the request has the field `purge`.
   std::map<std::string, std::vector<TopicId>> deleted_by_name_;
   std::set<TopicId> handled_;
   BatchBuilder builder_;

@@ -28,7 +28,8 @@ absl::Status NothingToUndelete(const MetadataImage& image, const std::string& na
                    absl::StrCat("there is no deleted topic ", name, ". ", why));
 }
 
-// Returns a topic that is not deleted if the same request has undeleted it already.
+// Returns the deleted topic that the request names. If the request is a repetition, the topic is
+// visible already.
 absl::StatusOr<const Topic*> FindTopicToUndelete(const MetadataImage& image,
                                                  const v1::UndeleteTopicRequest& request,
                                                  const std::string& new_name) {
@@ -109,8 +110,8 @@ absl::StatusOr<Change<v1::UndeleteTopicResponse>> UndeleteTopic(
   record.mutable_topic_change()->set_topic_id(topic->id.ToBytes());
   record.mutable_topic_change()->set_name(name);
   builder.Add(std::move(record));
-  // The elections that may lose records have waited. Those that compare the logs follow with the
-  // next heartbeats.
+  // Unclean elections were suspended while the topic was deleted, so they happen now. Elections of
+  // the longest log follow with the next heartbeats.
   LeadershipPlan plan(image, reports);
   if (IsUncleanElectionEnabled(topic->configs)) plan.AllowUncleanElection(topic->id);
   plan.AddRecords(builder);

@@ -26,7 +26,7 @@ std::set<int32_t> ListedPartitions(const Topics& topics) {
   return indexes;
 }
 
-// Assigns the partitions in turn, and holds back those that another member still owns.
+// Assigns the partitions round-robin, but leaves out those that another member still owns.
 std::vector<int32_t> CooperativeShare(const kafka::JoinGroupResponse& joined, size_t member,
                                       int32_t partitions) {
   std::set<int32_t> share;
@@ -108,8 +108,8 @@ kafka::JoinGroupRequest MigratingKafkaMember::NextJoin() const {
 }
 
 Future<bool> MigratingKafkaMember::Join() {
-  // An eager member stops reading. It keeps its numbers in case the generation stays the same,
-  // because the coordinator then still accepts its late commits.
+  // An eager member stops reading. It keeps its state for the partitions in case the generation
+  // stays the same, because the coordinator then still accepts its late commits.
   if (is_eager_) lease_.SetSafeUntil(MonotonicTime());
   auto joining = client_.SocketTo(coordinator_).Call(9, NextJoin(), kMigratingCallTimeout);
   const auto joined = co_await joining;

@@ -14,9 +14,9 @@
 
 namespace conclave::cluster_sim {
 
-// A Kafka consumer that restarts with the other group protocol from time to time, until Calm().
-// This class acts for it in the classic protocol, with an eager or a cooperative assignor. A
-// PollingKafkaMember acts for it in the protocol of KIP-848.
+// Simulates a Kafka consumer that switches between the two group protocols until Calm() is called.
+// This class sends the requests of the classic protocol, with an eager or a cooperative assignor. A
+// PollingKafkaMember sends those of KIP-848.
 class MigratingKafkaMember {
  public:
   // The references must outlive this object.
@@ -43,7 +43,8 @@ class MigratingKafkaMember {
   GroupLedger& ledger_;
   PartitionLease lease_;
   const bool is_eager_;
-  // Says which of the two protocols has its turn. The member that leaves changes it.
+  // True while the consumer uses the classic protocol. The member that leaves the group changes the
+  // value.
   bool uses_classic_ = true;
   PollingKafkaMember polling_;
   std::string coordinator_;

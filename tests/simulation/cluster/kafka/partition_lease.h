@@ -16,7 +16,7 @@ namespace conclave::cluster_sim {
 class PartitionLease {
  public:
   struct Ownership {
-    // Is nullptr after the owner has given the partition up.
+    // This is nullptr after the owner has given the partition up.
     const PartitionLease* owner = nullptr;
     // Counts the owners of the partition.
     int64_t number = 0;
