@@ -179,10 +179,10 @@ absl::StatusOr<bool> Journal::WriteToActive(const v1::JournalGroup& group,
                                             const std::vector<v1::JournalOffset>& ends) {
   CHECK(failure_.ok()) << "the journal writes after a failure of its disk";
   CHECK_EQ(active_->position % kJournalBlockBytes, 0u) << "a group must begin at a new block";
-  const std::string bytes = EncodeJournalGroup(group, key_);
-  absl::Status status = active_->file->Overwrite(active_->position, Buffer(bytes));
+  std::string blocks = EncodeJournalGroup(group, key_);
+  const size_t bytes = blocks.size();
+  absl::Status status = active_->file->OverwriteAndSync(active_->position, std::move(blocks));
   if (ErrorCodeOf(status) == v1::OUT_OF_RESOURCES) return false;
-  if (status.ok()) status = active_->file->Sync();
   if (!status.ok()) {
     failure_ = status;
     return status;
@@ -199,8 +199,8 @@ absl::StatusOr<bool> Journal::WriteToActive(const v1::JournalGroup& group,
   }
   if (active_->first_sequence == 0) active_->first_sequence = group.sequence();
   active_->last_sequence = group.sequence();
-  active_->position += bytes.size();
-  active_->used_bytes += bytes.size();
+  active_->position += bytes;
+  active_->used_bytes += bytes;
   return true;
 }
 

@@ -257,7 +257,7 @@ absl::Status PartitionLog::AppendToActive(const Buffer& bytes, std::span<const B
     durability_.EndOfRunningSync();
     return status;
   }
-  durability_.Appended(active());
+  durability_.Appended(active(), bytes);
   for (const BatchHeader& header : headers) files_.derived->AddBatch(header);
   return absl::OkStatus();
 }

@@ -16,6 +16,7 @@ void ReplicaProcessor::Process(const std::vector<PartitionId>& changed) {
     Replica* replica = partitions_.FindReplica(id);
     if (replica != nullptr && replica->ClearPending()) ProcessOne(*replica);
   }
+  if (!new_syncs_.empty()) syncs_.Run(std::exchange(new_syncs_, {}));
   outputs_.sender.Flush();
   outputs_.receiver.Flush();
   outputs_.isr_changes.Flush();
@@ -52,12 +53,13 @@ void ReplicaProcessor::StartSync(Replica& replica) {
   ++running_syncs_;
   const MonotonicTime started = executor_.clock().Now();
   if (!sync->low_priority()) disk_.SyncStarted(started);
-  syncs_.Run(*std::move(sync), executor_,
-             [this, started, id = replica.id(), incarnation = replica.incarnation()](
-                 const log::LogSync& done, const absl::Status& result) {
-               if (!done.low_priority()) disk_.SyncFinished(started, executor_.clock().Now());
-               FinishSync(id, incarnation, done, result);
-             });
+  new_syncs_.push_back({*std::move(sync), &executor_,
+                        [this, started, id = replica.id(), incarnation = replica.incarnation()](
+                            const log::LogSync& done, const absl::Status& result) {
+                          if (!done.low_priority())
+                            disk_.SyncFinished(started, executor_.clock().Now());
+                          FinishSync(id, incarnation, done, result);
+                        }});
 }
 
 void ReplicaProcessor::FinishSync(const PartitionId& id, uint64_t incarnation,

@@ -10,6 +10,7 @@
 #include "absl/status/status.h"
 #include "broker/partition/disk/disk_watch.h"
 #include "broker/partition/disk/run_state.h"
+#include "broker/partition/disk/sync_job.h"
 #include "broker/partition/disk/sync_runner.h"
 #include "broker/partition/isr_changes.h"
 #include "broker/partition/lifecycle/journal_keeper.h"
@@ -80,6 +81,8 @@ class ReplicaProcessor {
   Executor& executor_;
   std::function<void(Replica&)> observer_;
   std::function<void()> on_idle_;
+  // The syncs that Process() has begun, until it passes them on together.
+  std::vector<SyncJob> new_syncs_;
   size_t running_syncs_ = 0;
   ReplicaDeadlines deadlines_;
   // Never() if no check is scheduled.

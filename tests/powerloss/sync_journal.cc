@@ -33,7 +33,9 @@
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <memory>
 #include <mutex>
+#include <span>
 #include <string>
 #include <thread>
 
@@ -160,7 +162,13 @@ void KeepOldBytes(int fd, size_t length, off_t offset) {
   struct stat found;
   if (journal == nullptr || fstat(fd, &found) != 0 || !S_ISREG(found.st_mode)) return;
   if (offset >= found.st_size) return;
-  std::string old(std::min(length, static_cast<size_t>(found.st_size - offset)), '\0');
+  // The memory is aligned, because the descriptor may have the flag O_DIRECT.
+  constexpr size_t kAlignment = 4096;
+  length = std::min(length, static_cast<size_t>(found.st_size - offset));
+  const std::unique_ptr<char, decltype(&std::free)> memory(
+      static_cast<char*>(std::aligned_alloc(kAlignment, (length / kAlignment + 1) * kAlignment)),
+      &std::free);
+  const std::span<char> old(memory.get(), length);
   const std::lock_guard lock(mutex);
   static const int kept = open((std::string(journal) + ".old").c_str(),
                                O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0644);

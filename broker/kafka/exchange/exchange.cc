@@ -14,6 +14,7 @@ void Exchange::CallAny(const char* method, AnyMessage request, Duration timeout,
   context.deadline = executor.clock().Now() + timeout;
   AnyResponder respond([&executor, done = std::move(done),
                         memory = memory_](absl::StatusOr<AnyMessage> response) mutable {
+    const LendingScope lending(executor);
     executor.Post([done = std::move(done), response = std::move(response)]() mutable {
       done(std::move(response));
     });

@@ -31,7 +31,11 @@ void LogDurability::SegmentChanged(Offset base, bool with_indexes) {
   indexes = indexes || with_indexes;
 }
 
-void LogDurability::Appended(const Segment& newest) {
+void LogDurability::Appended(const Segment& newest, const Buffer& batches) {
+  // A running sync must find the bytes as soon as it sees the new end.
+  copies_records_ =
+      copies_records_ &&
+      unsynced_->Add(newest.base_offset(), newest.size_bytes() - batches.size(), batches);
   if (appended_ != nullptr) appended_->Set(EndOf(newest));
 }
 
@@ -42,6 +46,7 @@ void LogDurability::SegmentsRemoved(const Segments& remaining) {
 
 void LogDurability::IgnoreRunningSync() {
   ++generation_;
+  unsynced_->Clear();
   // The journal must not write the records that a running sync has read. They may be mixed with
   // records that are appended after the truncation.
   if (is_sync_void_ != nullptr) is_sync_void_->store(true);
@@ -110,6 +115,7 @@ LogSync LogDurability::BeginSync(const Segments& segments) {
     sync.log_ = log_;
     sync.newest_ = newest.Files(/*with_indexes=*/false).front();
     sync.new_from_ = is_at_start ? 0 : recoverable_.byte;
+    sync.unsynced_ = unsynced_;
     sync.is_void_ = is_sync_void_ = std::make_shared<std::atomic<bool>>(false);
   }
   dirty_.clear();
@@ -130,6 +136,8 @@ absl::Status LogDurability::FinishSync(const LogSync& sync, const absl::Status& 
   CHECK(sync_in_flight_);
   sync_in_flight_ = false;
   is_sync_void_.reset();
+  copies_records_ = sync.is_in_journal_;
+  if (!copies_records_) unsynced_->Clear();
   // OUT_OF_RESOURCES means that the directory could not be opened, so its sync was not attempted.
   const bool tried = ErrorCodeOf(result) != v1::OUT_OF_RESOURCES;
   if (!result.ok() && tried) {

@@ -12,7 +12,9 @@
 #include "absl/status/status.h"
 #include "broker/journal/journal.h"
 #include "broker/log/changes/log_sync.h"
+#include "broker/log/changes/unsynced_bytes.h"
 #include "broker/log/segments/segment.h"
+#include "common/base/buffer/buffer.h"
 #include "common/base/fs/file_system.h"
 #include "common/base/types/ids.h"
 #include "common/data/metadata/partition.h"
@@ -71,8 +73,8 @@ class LogDurability {
   // Forgets the changes of segments that are not among the `remaining` ones.
   void SegmentsRemoved(const Segments& remaining);
   void DirectoryChanged() { is_directory_dirty_ = true; }
-  // Batches were appended to the newest segment.
-  void Appended(const Segment& newest);
+  // `batches` were appended to the newest segment.
+  void Appended(const Segment& newest, const Buffer& batches);
   // An append has failed, or a new segment was started. A running sync does not cover what follows.
   void EndOfRunningSync() { appended_.reset(); }
   // Call this before a truncation or a reset begins. A running sync then makes nothing durable.
@@ -122,6 +124,10 @@ class LogDurability {
   // Set to true when the log is truncated during a sync. The journal then does not write the
   // records that the sync has read.
   std::shared_ptr<std::atomic<bool>> is_sync_void_;
+  // New records are copied for the journal only while the last sync has used it.
+  const std::shared_ptr<UnsyncedBytes> unsynced_ =
+      std::make_shared<UnsyncedBytes>(LogSync::kMaxJournaledBytes);
+  bool copies_records_ = false;
   // Increases with each truncation and each reset.
   uint64_t generation_ = 0;
   absl::Status failure_;

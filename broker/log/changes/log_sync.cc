@@ -11,16 +11,17 @@ constexpr size_t kMaxBytesPerWrite = 4 << 20;
 
 }  // namespace
 
-absl::Status LogSync::RunInJournal(std::span<LogSync* const> syncs) {
+absl::Status LogSync::RunInJournal(std::span<LogSync* const> syncs, uint64_t max_bytes) {
   while (!syncs.empty()) {
-    ASSIGN_OR_RETURN(const auto used, RunSomeInJournal(syncs));
+    ASSIGN_OR_RETURN(const auto used, RunSomeInJournal(syncs, max_bytes));
     if (used == 0) break;
     syncs = syncs.subspan(used);
   }
   return absl::OkStatus();
 }
 
-absl::StatusOr<size_t> LogSync::RunSomeInJournal(std::span<LogSync* const> syncs) {
+absl::StatusOr<size_t> LogSync::RunSomeInJournal(std::span<LogSync* const> syncs,
+                                                 uint64_t max_bytes) {
   std::shared_ptr<journal::Journal> journal;
   std::vector<journal::Journal::Records> records;
   std::vector<LogSync*> chosen;
@@ -28,7 +29,7 @@ absl::StatusOr<size_t> LogSync::RunSomeInJournal(std::span<LogSync* const> syncs
   size_t used = 0;
   for (; used < syncs.size() && chosen.size() < kMaxLogsPerWrite && bytes < kMaxBytesPerWrite;
        ++used) {
-    auto added = syncs[used]->ReadNewRecords();
+    auto added = syncs[used]->TakeNewRecords(max_bytes);
     if (!added) continue;
     journal = syncs[used]->journal_;
     bytes += added->batches.size();
@@ -43,12 +44,14 @@ absl::StatusOr<size_t> LogSync::RunSomeInJournal(std::span<LogSync* const> syncs
   return used;
 }
 
-std::optional<journal::Journal::Records> LogSync::ReadNewRecords() {
+std::optional<journal::Journal::Records> LogSync::TakeNewRecords(uint64_t max_bytes) {
   if (!may_use_journal_ || journal_ == nullptr) return std::nullopt;
   // Include everything that was appended while this sync was waiting for the disk.
   if (appended_ != nullptr) covers_ = appended_->Get();
-  const uint64_t length = covers_.byte - new_from_;
-  if (length == 0 || length > kMaxJournaledBytes) return std::nullopt;
+  const uint64_t length = new_bytes();
+  if (length == 0 || length > max_bytes) return std::nullopt;
+  if (auto copy = unsynced_->Take(covers_.segment, new_from_, covers_.byte))
+    return journal::Journal::Records{log_, covers_.offset, *std::move(copy), is_void_};
   auto batches = newest_->ReadAt(new_from_, length);
   // If the file cannot be read, or if the log was truncated meanwhile, sync the segments instead.
   if (!batches.ok() || batches->size() != length) return std::nullopt;

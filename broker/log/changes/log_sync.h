@@ -15,6 +15,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/journal/journal.h"
+#include "broker/log/changes/unsynced_bytes.h"
 #include "common/base/executor/mutex.h"
 #include "common/base/fs/file_system.h"
 #include "common/base/types/ids.h"
@@ -60,9 +61,11 @@ class LogSync {
   static constexpr uint64_t kMaxJournaledBytes = 64 << 10;
 
   // Writes the new records of several logs to the journal of their data directory, and syncs them
-  // together. Skips logs whose segments must be synced; is_in_journal() is false for them, and they
-  // need Run(). Returns the result for the others.
-  static absl::Status RunInJournal(std::span<LogSync* const> syncs);
+  // together. Skips logs whose segments must be synced, or that have more than `max_bytes` of new
+  // records; is_in_journal() is false for them, and they need Run(). Returns the result for the
+  // others.
+  static absl::Status RunInJournal(std::span<LogSync* const> syncs,
+                                   uint64_t max_bytes = kMaxJournaledBytes);
 
   // Syncs all files, and then the directory if it has new names. Blocks. Call this only once. After
   // an error, nothing may be assumed to be durable, and a retry would prove nothing. The exception
@@ -86,6 +89,8 @@ class LogSync {
   // The log end offset that the sync covers. Before the sync runs, this is the log end at the time
   // of BeginSync(). Afterwards it includes everything that was appended before the sync began.
   Offset covers() const { return covers_.offset; }
+  // The size of the records that the sync has made durable; 0 if it is not known.
+  uint64_t new_bytes() const { return newest_ == nullptr ? 0 : covers_.byte - new_from_; }
   size_t files() const { return files_.size(); }
 
  private:
@@ -95,9 +100,10 @@ class LogSync {
 
   // Does the work of RunInJournal() for as many of the first syncs as fit into one write. Returns
   // their number; 0 if the journal has no space.
-  static absl::StatusOr<size_t> RunSomeInJournal(std::span<LogSync* const> syncs);
+  static absl::StatusOr<size_t> RunSomeInJournal(std::span<LogSync* const> syncs,
+                                                 uint64_t max_bytes);
   // Returns the new records if the journal can have them.
-  std::optional<journal::Journal::Records> ReadNewRecords();
+  std::optional<journal::Journal::Records> TakeNewRecords(uint64_t max_bytes);
 
   FileSystem* fs_;
   std::string directory_;
@@ -120,6 +126,8 @@ class LogSync {
   // The file with the new records, and the position of the first one.
   std::shared_ptr<File> newest_;
   uint64_t new_from_ = 0;
+  // It usually has the new records, too.
+  std::shared_ptr<UnsyncedBytes> unsynced_;
   // Becomes true if the log is truncated.
   std::shared_ptr<const std::atomic<bool>> is_void_;
   bool may_use_journal_ = false;

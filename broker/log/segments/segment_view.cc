@@ -99,16 +99,16 @@ absl::StatusOr<Buffer> SegmentView::ReadFrom(const ScannedBatch& first, size_t m
   const uint64_t start = first.position;
   // The header of the following batch saves the next read its search.
   const size_t length = std::max(first_size, BytesToRead(start, max_bytes)) + kBatchHeaderBytes;
-  auto read = file().ReadAt(start, std::min<uint64_t>(length, segment_.size - start));
+  auto read = file().ReadSlice(start, std::min<uint64_t>(length, segment_.size - start));
   // The disk may be able to read the first batch, but not the ones after it.
-  if (IsReadFailure(read.status())) read = file().ReadAt(start, first_size);
+  if (IsReadFailure(read.status())) read = file().ReadSlice(start, first_size);
   if (IsReadFailure(read.status())) {
     return DamageError({file().path(), start, first.header.base_offset, first.header.next_offset(),
                         std::string(read.status().message())});
   }
   if (!read.ok()) return read.status();
-  ASSIGN_OR_RETURN(const size_t valid, CheckBatches(first, *read, max_bytes, limit));
-  return Buffer(Slice::FromString(*std::move(read)).Sub(0, valid));
+  ASSIGN_OR_RETURN(const size_t valid, CheckBatches(first, read->view(), max_bytes, limit));
+  return Buffer(read->Sub(0, valid));
 }
 
 // With large batches, most of `max_bytes` could belong to a batch that does not fit, and would be

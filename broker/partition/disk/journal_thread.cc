@@ -2,6 +2,7 @@
 
 #include <pthread.h>
 
+#include <iterator>
 #include <utility>
 
 namespace conclave::broker {
@@ -15,10 +16,12 @@ JournalThread::~JournalThread() {
   thread_.join();
 }
 
-void JournalThread::Run(SyncJob job) {
+void JournalThread::Run(std::vector<SyncJob> jobs) {
   {
     const MutexLock lock(mutex_);
-    waiting_.push_back(std::move(job));
+    if (waiting_.empty()) waiting_.swap(jobs);
+    waiting_.insert(waiting_.end(), std::make_move_iterator(jobs.begin()),
+                    std::make_move_iterator(jobs.end()));
     if (!is_idle_) return;
   }
   wake_.NotifyOne();
@@ -41,16 +44,20 @@ void JournalThread::Work() {
 
 void JournalThread::RunTogether(std::vector<SyncJob> jobs) const {
   std::vector<log::LogSync*> syncs;
+  syncs.reserve(jobs.size());
   for (SyncJob& job : jobs) syncs.push_back(&job.sync);
-  const absl::Status result = log::LogSync::RunInJournal(syncs);
-  std::vector<SyncJob> done;
-  std::vector<SyncJob> others;
+  const MonotonicTime start = clock_.Now();
+  const absl::Status result = log::LogSync::RunInJournal(syncs, limit_.MaxBytes(start));
+  std::vector<SyncJob> others =
+      TakeJobs(jobs, [](const SyncJob& job) { return !job.sync.is_in_journal(); });
+  uint64_t bytes = 0;
   for (SyncJob& job : jobs) {
-    if (job.sync.is_in_journal()) job.result = result;
-    (job.sync.is_in_journal() ? done : others).push_back(std::move(job));
+    job.result = result;
+    bytes += job.sync.new_bytes();
   }
-  ReportSyncs(std::move(done));
+  if (!jobs.empty()) limit_.JournalWritten(bytes, start, clock_.Now());
   if (!others.empty()) sync_segments_(std::move(others));
+  ReportSyncs(std::move(jobs));
 }
 
 }  // namespace conclave::broker

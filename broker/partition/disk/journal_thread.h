@@ -6,7 +6,9 @@
 #include <vector>
 
 #include "absl/base/thread_annotations.h"
+#include "broker/partition/disk/journal_limit.h"
 #include "broker/partition/disk/sync_job.h"
+#include "common/base/clock/system_clock.h"
 #include "common/base/executor/cond_var.h"
 #include "common/base/executor/mutex.h"
 
@@ -17,18 +19,20 @@ namespace conclave::broker {
 class JournalThread {
  public:
   // `sync_segments` receives the syncs that the journal cannot replace; see
-  // LogSync::RunInJournal().
-  explicit JournalThread(std::function<void(std::vector<SyncJob>)> sync_segments)
-      : sync_segments_(std::move(sync_segments)), thread_([this] { Work(); }) {}
+  // LogSync::RunInJournal(). `limit` must outlive this object.
+  JournalThread(JournalLimit& limit, std::function<void(std::vector<SyncJob>)> sync_segments)
+      : limit_(limit), sync_segments_(std::move(sync_segments)), thread_([this] { Work(); }) {}
   // Waits for a running write. Drops everything that has not started.
   ~JournalThread();
 
-  void Run(SyncJob job);
+  void Run(std::vector<SyncJob> jobs);
 
  private:
   void Work();
   void RunTogether(std::vector<SyncJob> jobs) const;
 
+  const SystemClock clock_;
+  JournalLimit& limit_;
   const std::function<void(std::vector<SyncJob>)> sync_segments_;
   Mutex mutex_;
   CondVar wake_;

@@ -29,13 +29,10 @@ SyncPool::~SyncPool() {
   for (std::thread& thread : threads_) thread.join();
 }
 
-void SyncPool::Run(log::LogSync sync, Executor& executor, Done done) {
-  const bool may_use_journal = sync.may_use_journal();
-  SyncJob job{std::move(sync), &executor, std::move(done), absl::OkStatus()};
-  if (may_use_journal) return journal_.Run(std::move(job));
-  Jobs jobs;
-  jobs.push_back(std::move(job));
-  SyncSegments(std::move(jobs));
+void SyncPool::Run(Jobs jobs) {
+  Jobs others = TakeJobs(jobs, [](const SyncJob& job) { return !job.sync.may_use_journal(); });
+  if (!jobs.empty()) journal_.Run(std::move(jobs));
+  if (!others.empty()) SyncSegments(std::move(others));
 }
 
 void SyncPool::SyncSegments(Jobs jobs) {
@@ -135,6 +132,7 @@ void SyncPool::RunBatch(Jobs jobs) {
     }
     SyncJob& job = jobs[i];
     job.result = job.sync.Run();
+    if (job.sync.may_use_journal()) journal_limit_.SegmentsSynced(job.sync.new_bytes());
     done.push_back(std::move(job));
     const Time now = std::chrono::steady_clock::now();
     if (now - last_report < kLongBatch) continue;

@@ -10,6 +10,7 @@
 
 #include "absl/base/thread_annotations.h"
 #include "absl/functional/any_invocable.h"
+#include "broker/partition/disk/journal_limit.h"
 #include "broker/partition/disk/journal_thread.h"
 #include "broker/partition/disk/sync_job.h"
 #include "broker/partition/disk/sync_runner.h"
@@ -38,7 +39,7 @@ class SyncPool : public SyncRunner {
   // Waits for running work. Drops everything that has not started.
   ~SyncPool() override;
 
-  void Run(log::LogSync sync, Executor& executor, Done done) override;
+  void Run(std::vector<SyncJob> jobs) override;
   void RunTask(absl::AnyInvocable<void()> task) override;
 
  private:
@@ -53,12 +54,13 @@ class SyncPool : public SyncRunner {
   Next NextWork() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   // Waits until there is work that may start, or until the pool stops.
   void AwaitWork() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
-  static void RunBatch(Jobs jobs);
+  void RunBatch(Jobs jobs);
   // Runs syncs with low priority. Returns the remaining ones to the queue if urgent syncs need this
   // thread.
   void RunLowPriority(Jobs jobs);
   bool IsThreadNeeded();
 
+  JournalLimit journal_limit_{log::LogSync::kMaxJournaledBytes};
   Mutex mutex_;
   CondVar wake_;
   std::deque<absl::AnyInvocable<void()>> tasks_ ABSL_GUARDED_BY(mutex_);
@@ -74,7 +76,7 @@ class SyncPool : public SyncRunner {
   bool stopping_ ABSL_GUARDED_BY(mutex_) = false;
   std::vector<std::thread> threads_;
   // Declared last, because its thread uses the other members.
-  JournalThread journal_{[this](Jobs jobs) { SyncSegments(std::move(jobs)); }};
+  JournalThread journal_{journal_limit_, [this](Jobs jobs) { SyncSegments(std::move(jobs)); }};
 };
 
 }  // namespace conclave::broker

@@ -124,11 +124,13 @@ class SyncPoolTest : public testing::Test {
     auto sync = log.BeginSync();
     ASSERT_TRUE(sync.ok()) << sync.status();
     sync->set_low_priority(low_priority);
-    pool_.Run(*std::move(sync), executor_, [this, name](const log::LogSync&, absl::Status result) {
+    std::vector<SyncJob> jobs;
+    jobs.push_back({*std::move(sync), &executor_, [this, name](const log::LogSync&, absl::Status result) {
       const std::lock_guard lock(mutex_);
       done_.emplace_back(name, ErrorCodeOf(result));
       changed_.notify_all();
-    });
+    }});
+    pool_.Run(std::move(jobs));
   }
   std::unique_ptr<log::PartitionLog> MakeLog(const std::string& name) {
     const std::string path = directory_ + "/" + name;

@@ -1,10 +1,10 @@
 #ifndef CONCLAVE_BROKER_PARTITION_DISK_SYNC_RUNNER_H_
 #define CONCLAVE_BROKER_PARTITION_DISK_SYNC_RUNNER_H_
 
+#include <vector>
+
 #include "absl/functional/any_invocable.h"
-#include "absl/status/status.h"
-#include "broker/log/changes/log_sync.h"
-#include "common/base/executor/executor.h"
+#include "broker/partition/disk/sync_job.h"
 
 namespace conclave::broker {
 
@@ -13,12 +13,11 @@ namespace conclave::broker {
 // other tasks may run in parallel. Thread-safe.
 class SyncRunner {
  public:
-  using Done = absl::AnyInvocable<void(const log::LogSync&, absl::Status)>;
-
   virtual ~SyncRunner() = default;
 
-  // Runs `sync`, then `done` once on `executor`, unless the executor stops first.
-  virtual void Run(log::LogSync sync, Executor& executor, Done done) = 0;
+  // Runs the sync of each job, and then its `done` once on its executor, unless the executor stops
+  // first. The jobs of one call share a write to the journal.
+  virtual void Run(std::vector<SyncJob> jobs) = 0;
   // Runs any other task. The task reports its result itself.
   virtual void RunTask(absl::AnyInvocable<void()> task) = 0;
 };

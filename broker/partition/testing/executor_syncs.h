@@ -16,10 +16,15 @@ class ExecutorSyncs : public SyncRunner {
  public:
   explicit ExecutorSyncs(Executor& disk) : disk_(disk) {}
 
-  void Run(log::LogSync sync, Executor& executor, Done done) override {
-    const bool may_use_journal = sync.may_use_journal();
-    SyncJob job{std::move(sync), &executor, std::move(done), absl::OkStatus()};
-    if (!may_use_journal) return SyncSegments(disk_, std::move(job));
+  void Run(std::vector<SyncJob> jobs) override {
+    for (SyncJob& job : jobs) RunOne(std::move(job));
+  }
+
+  void RunTask(absl::AnyInvocable<void()> task) override { disk_.Post(std::move(task)); }
+
+ private:
+  void RunOne(SyncJob job) {
+    if (!job.sync.may_use_journal()) return SyncSegments(disk_, std::move(job));
     for_journal_->push_back(std::move(job));
     // Later syncs share the same write.
     if (for_journal_->size() > 1) return;
@@ -28,9 +33,6 @@ class ExecutorSyncs : public SyncRunner {
     });
   }
 
-  void RunTask(absl::AnyInvocable<void()> task) override { disk_.Post(std::move(task)); }
-
- private:
   static void SyncSegments(Executor& disk, SyncJob job) {
     disk.Post([job = std::move(job)]() mutable {
       job.result = job.sync.Run();

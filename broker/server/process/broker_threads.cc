@@ -32,7 +32,10 @@ int CountOnline(const std::vector<DirectoryClaim>& directories) {
 BrokerThreads::BrokerThreads(const BrokerConfig& config,
                              const std::vector<DirectoryClaim>& directories, const Clock& clock)
     : clock_(clock), plan_(ThreadPlan::For(config, CountOnline(directories), UsableCpus())) {
-  Add("broker", /*takes_lent_threads=*/true);
+  // Heartbeats must go on while a shard waits for its disk.
+  executors_.emplace_back(
+      clock_, ThreadExecutor::Options{
+                  .name = "broker", .takes_lent_threads = true, .keeps_own_thread = true});
   for (int i = 0; i < plan_.network; ++i)
     kafka_.push_back(&Add(absl::StrCat("kafka-", i), /*takes_lent_threads=*/true));
   for (int i = 0; plan_.TotalShards() > 1 && i < plan_.TotalShards(); ++i)

@@ -11,6 +11,7 @@
 #include <thread>
 #include <unordered_map>
 #include <utility>
+#include <vector>
 
 #include "absl/base/thread_annotations.h"
 #include "common/base/executor/cond_var.h"
@@ -18,18 +19,16 @@
 
 namespace conclave {
 
-class ThreadExecutor::Impl {
+class ThreadExecutor::Impl : public std::enable_shared_from_this<Impl> {
  public:
-  // The maximum number of tasks that a lent thread runs: typically one message, the task that
-  // processes its effects, and a few tasks that arrived in the meantime.
-  static constexpr size_t kLentTasks = 8;
+  // A lent thread runs at most this many tasks of one executor, and starts none after this time.
+  static constexpr size_t kLentTasks = 32;
+  static constexpr Duration kLentTime = Duration::Microseconds(500);
 
   Impl(const ThreadExecutor& owner, const Clock& clock, Options options)
       : owner_(owner), clock_(clock), options_(std::move(options)) {
     thread_ = std::thread([this] { Run(); });
   }
-
-  ~Impl() { Stop(); }
 
   void Stop() {
     CHECK(std::this_thread::get_id() != runner_.load())
@@ -62,28 +61,26 @@ class ThreadExecutor::Impl {
 
   void Lend() {
     if (!options_.takes_lent_threads) return;
-    const MutexLock lock(mutex_);
-    if (running_ || woken_ || queue_.empty() || stopping_) return;
-    RunTasks(kLentTasks);
-    if (queue_.empty() && !stopping_) return;
-    woken_ = true;
-    // Notify while holding the lock. After the lock is released, another thread may destroy this
-    // object.
-    wake_.NotifyAll();
+    if (visits_ != nullptr) return visits_->Add(shared_from_this(), clock_);
+    Visits visits;
+    RunOnLentThread(visits, clock_.Now() + kLentTime);
+    visits.Make();
   }
 
   TimerId PostAt(MonotonicTime when, Task task) {
-    bool first;
+    bool is_earlier;
     TimerId id;
     {
       const MutexLock lock(mutex_);
       id = TimerId(++last_timer_);
       if (stopping_) return id;
-      const auto at = timers_.emplace(std::make_pair(when, id), std::move(task)).first;
+      timers_.emplace(std::make_pair(when, id), std::move(task));
       due_.emplace(id, when);
-      first = at == timers_.begin();
+      // The thread looks at the timers again when it wakes up.
+      is_earlier = when < sleeps_until_;
+      if (is_earlier) sleeps_until_ = when;
     }
-    if (first) wake_.NotifyOne();
+    if (is_earlier) wake_.NotifyOne();
     return id;
   }
 
@@ -118,37 +115,103 @@ class ThreadExecutor::Impl {
     TimerId timer;
   };
 
+  // The executors for which tasks on one thread have had a LendingScope. The thread visits them
+  // after these tasks.
+  class Visits {
+   public:
+    void Add(std::shared_ptr<Impl> executor, const Clock& clock) {
+      if (deadline_ == MonotonicTime::Never()) deadline_ = clock.Now() + kLentTime;
+      if (std::ranges::count(waiting_, executor) == 0) waiting_.push_back(std::move(executor));
+    }
+    bool empty() const { return waiting_.empty(); }
+    MonotonicTime deadline() const { return deadline_; }
+
+    // Runs the tasks of one executor after the other, as long as there is only one to visit.
+    void Make() {
+      while (!waiting_.empty()) {
+        const std::shared_ptr<Impl> next = std::move(waiting_.back());
+        waiting_.pop_back();
+        for (const auto& other : waiting_) other->WakeIfNeeded();
+        waiting_.clear();
+        next->RunOnLentThread(*this, deadline_);
+      }
+      deadline_ = MonotonicTime::Never();
+    }
+    // Lets the executors run their tasks on their own threads.
+    void Cancel() {
+      deadline_ = MonotonicTime();
+      Make();
+    }
+
+   private:
+    std::vector<std::shared_ptr<Impl>> waiting_;
+    MonotonicTime deadline_ = MonotonicTime::Never();
+  };
+
+  void WakeIfNeeded() {
+    Visits none;
+    RunOnLentThread(none, MonotonicTime());
+  }
+
+  void RunOnLentThread(Visits& visits, MonotonicTime deadline) {
+    const MutexLock lock(mutex_);
+    if (running_ || woken_ || queue_.empty() || stopping_) return;
+    RunTasks(kLentTasks, deadline, visits);
+    if (queue_.empty() && !stopping_) return;
+    woken_ = true;
+    // Notify while holding the lock. After the lock is released, another thread may destroy this
+    // object.
+    wake_.NotifyAll();
+  }
+
   void Run() {
     pthread_setname_np(pthread_self(), options_.name.substr(0, 15).c_str());
+    Visits visits;
     const MutexLock lock(mutex_);
     while (!stopping_) {
       MoveDueTimersToQueue();
+      if (!visits.empty() && (queue_.empty() || running_ || clock_.Now() >= visits.deadline())) {
+        EndVisits(visits, /*may_leave=*/queue_.empty() && !options_.keeps_own_thread);
+        continue;
+      }
       // A lent thread that leaves tasks in the queue notifies this thread.
       if (queue_.empty() || running_) {
         WaitForWork();
         continue;
       }
-      RunTasks(1);
+      RunTasks(1, MonotonicTime::Never(), visits);
     }
+    EndVisits(visits, /*may_leave=*/false);
     while (running_) wake_.Wait(mutex_);
   }
 
-  // Runs up to `limit` waiting tasks. Releases the lock while a task runs. Only one thread at a
-  // time may call this.
-  void RunTasks(size_t limit) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
+  void EndVisits(Visits& visits, bool may_leave) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
+    mutex_.Unlock();
+    may_leave ? visits.Make() : visits.Cancel();
+    mutex_.Lock();
+  }
+
+  // Runs up to `limit` waiting tasks that begin before `deadline`. Releases the lock while a task
+  // runs. Only one thread at a time may call this.
+  void RunTasks(size_t limit, MonotonicTime deadline, Visits& visits)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
     running_ = true;
     woken_ = false;
     runner_ = std::this_thread::get_id();
-    for (size_t i = 0; i < limit && !queue_.empty() && !stopping_; ++i) {
+    // A task of another executor may block while it waits for the tasks that it has posted.
+    Visits* const outer = std::exchange(visits_, options_.takes_lent_threads ? &visits : nullptr);
+    MonotonicTime now = clock_.Now();
+    for (size_t i = 0; i < limit && now < deadline && !queue_.empty() && !stopping_; ++i) {
       Waiting next = std::move(queue_.front());
       queue_.pop_front();
       if (next.timer != TimerId()) due_.erase(next.timer);
       mutex_.Unlock();
-      const MonotonicTime start = clock_.Now();
       owner_.RunTask(next.task);
-      busy_nanoseconds_.fetch_add((clock_.Now() - start).nanoseconds(), std::memory_order_relaxed);
+      const MonotonicTime start = std::exchange(now, clock_.Now());
+      busy_nanoseconds_.fetch_add((now - start).nanoseconds(), std::memory_order_relaxed);
       mutex_.Lock();
     }
+    visits_ = outer;
     runner_ = std::thread::id();
     running_ = false;
   }
@@ -164,17 +227,13 @@ class ThreadExecutor::Impl {
   }
 
   void WaitForWork() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
-    if (timers_.empty()) {
+    sleeps_until_ = timers_.empty() ? MonotonicTime::Never() : timers_.begin()->first.first;
+    if (sleeps_until_ == MonotonicTime::Never()) {
       wake_.Wait(mutex_);
-      return;
+    } else if (const Duration wait = sleeps_until_ - clock_.Now(); wait > Duration()) {
+      wake_.WaitFor(mutex_, std::chrono::nanoseconds(wait.nanoseconds()));
     }
-    const MonotonicTime next = timers_.begin()->first.first;
-    if (next == MonotonicTime::Never()) {
-      wake_.Wait(mutex_);
-      return;
-    }
-    const Duration wait = next - clock_.Now();
-    if (wait > Duration()) wake_.WaitFor(mutex_, std::chrono::nanoseconds(wait.nanoseconds()));
+    sleeps_until_ = MonotonicTime();
   }
 
   void DropWaiting() {
@@ -186,6 +245,9 @@ class ThreadExecutor::Impl {
     due_.clear();
   }
 
+  // Not nullptr while this thread runs a task that postpones its visits.
+  static inline thread_local Visits* visits_ = nullptr;
+
   const ThreadExecutor& owner_;
   const Clock& clock_;
   const Options options_;
@@ -196,6 +258,8 @@ class ThreadExecutor::Impl {
   std::map<std::pair<MonotonicTime, TimerId>, Task> timers_ ABSL_GUARDED_BY(mutex_);
   // The due times of all timers whose tasks have not started yet.
   std::unordered_map<TimerId, MonotonicTime> due_ ABSL_GUARDED_BY(mutex_);
+  // The time at which the executor's own thread wakes up; the earliest time while it is awake.
+  MonotonicTime sleeps_until_ ABSL_GUARDED_BY(mutex_);
   uint64_t last_timer_ ABSL_GUARDED_BY(mutex_) = 0;
   Mutex join_mutex_;
   // True while a thread is running tasks. That thread checks the queue again when it has finished.
@@ -208,8 +272,8 @@ class ThreadExecutor::Impl {
 };
 
 ThreadExecutor::ThreadExecutor(const Clock& clock, Options options)
-    : impl_(std::make_unique<Impl>(*this, clock, std::move(options))) {}
-ThreadExecutor::~ThreadExecutor() = default;
+    : impl_(std::make_shared<Impl>(*this, clock, std::move(options))) {}
+ThreadExecutor::~ThreadExecutor() { impl_->Stop(); }
 
 void ThreadExecutor::Stop() { impl_->Stop(); }
 void ThreadExecutor::Post(Task task) {

@@ -20,7 +20,13 @@ class ThreadExecutor : public Executor {
     size_t capacity = 10'000;
     // Allows other threads to run tasks through LendingScope. Set this only if all tasks are short.
     // A lent thread runs a few tasks; the executor's own thread runs the rest.
+    //
+    // A task of such an executor may have a LendingScope for another one. Its thread then goes
+    // there only after the waiting tasks of this executor, so that the other executor gets their
+    // work together. If they take long, the thread wakes the other executor instead.
     bool takes_lent_threads = false;
+    // Keeps the executor's own thread from running tasks of other executors, which might block it.
+    bool keeps_own_thread = false;
   };
 
   // Starts the thread. `clock` must outlive the executor and must advance in real time.
@@ -45,7 +51,7 @@ class ThreadExecutor : public Executor {
 
  private:
   class Impl;
-  std::unique_ptr<Impl> impl_;
+  std::shared_ptr<Impl> impl_;
 };
 
 }  // namespace conclave

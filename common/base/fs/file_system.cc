@@ -6,6 +6,16 @@
 
 namespace conclave {
 
+absl::StatusOr<Slice> File::ReadSlice(uint64_t offset, size_t length) const {
+  ASSIGN_OR_RETURN(std::string bytes, ReadAt(offset, length));
+  return Slice::FromString(std::move(bytes));
+}
+
+absl::Status File::OverwriteAndSync(uint64_t offset, std::string bytes) {
+  RETURN_IF_ERROR(Overwrite(offset, Buffer(std::move(bytes))));
+  return Sync();
+}
+
 absl::StatusOr<std::string> ReadWholeFile(FileSystem& fs, const std::string& path,
                                           uint64_t limit_bytes) {
   ASSIGN_OR_RETURN(auto file, fs.Open(path, FileSystem::OpenMode::kReadOnly));

@@ -21,7 +21,7 @@
 // STORAGE_ERROR. Paths are absolute or relative to the working directory, with "/" as separator.
 namespace conclave {
 
-// An open file. Most files are written only at their end. size(), LastWritten(), ReadAt(), Sync()
+// An open file. Most files are written only at their end. size(), LastWritten(), the reads, Sync()
 // and the three methods for writeback may be called from any thread. Call all others from one
 // thread at a time.
 //
@@ -53,6 +53,9 @@ class File {
   // Reads up to `length` bytes at `offset`. Returns fewer bytes only at the end of the file.
   virtual absl::StatusOr<std::string> ReadAt(uint64_t offset, size_t length) const = 0;
 
+  // Like ReadAt(), but faster for many bytes, because it does not initialize the memory first.
+  virtual absl::StatusOr<Slice> ReadSlice(uint64_t offset, size_t length) const;
+
   // Shortens the file to `size` bytes. The change is durable only after Sync().
   virtual absl::Status Truncate(uint64_t size) = 0;
 
@@ -60,6 +63,11 @@ class File {
   // durable only after Sync(). Until then, a crash can leave any mixture of old and new bytes.
   // Never truncate a file that is used in this way: SimFileSystem cannot simulate that.
   virtual absl::Status Overwrite(uint64_t offset, const Buffer& bytes) = 0;
+
+  // Does Overwrite() and then Sync(). If the range consists of whole blocks of 4 KiB, the bytes may
+  // bypass the page cache, which needs less processor time. No other call for this file may run
+  // meanwhile. After OUT_OF_RESOURCES the file can still be used.
+  virtual absl::Status OverwriteAndSync(uint64_t offset, std::string bytes);
 
   // Writes the bytes from offset `from` to the end of the file again, unchanged, so that the next
   // Sync() certainly writes them to disk. Needed after an earlier process has ended, because its

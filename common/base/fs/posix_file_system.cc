@@ -17,6 +17,7 @@
 #include <chrono>
 #include <cstring>
 #include <optional>
+#include <span>
 #include <utility>
 
 #include "absl/strings/match.h"
@@ -24,6 +25,7 @@
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/fs/descriptor_cache.h"
+#include "common/base/fs/direct_writer.h"
 #include "common/base/fs/posix_error.h"
 #include "common/base/fs/reopenable_file.h"
 #include "common/base/process/file_descriptor.h"
@@ -105,21 +107,16 @@ class PosixFile : public File {
   }
 
   absl::StatusOr<std::string> ReadAt(uint64_t offset, size_t length) const override {
-    ASSIGN_OR_RETURN(const auto lease, descriptors_->Use(file_));
     std::string bytes(length, '\0');
-    size_t have = 0;
-    while (have < length) {
-      const ssize_t n =
-          pread(lease.fd(), bytes.data() + have, length - have, static_cast<off_t>(offset + have));
-      if (n < 0) {
-        if (errno == EINTR) continue;
-        return IoError("read", path(), errno);
-      }
-      if (n == 0) break;
-      have += static_cast<size_t>(n);
-    }
-    bytes.resize(have);
+    ASSIGN_OR_RETURN(const size_t read, ReadInto(offset, bytes));
+    bytes.resize(read);
     return bytes;
+  }
+
+  absl::StatusOr<Slice> ReadSlice(uint64_t offset, size_t length) const override {
+    const std::shared_ptr<char[]> memory(new char[length]);
+    ASSIGN_OR_RETURN(const size_t read, ReadInto(offset, {memory.get(), length}));
+    return Slice(memory, memory.get(), read);
   }
 
   absl::Status Truncate(uint64_t size) override {
@@ -138,6 +135,18 @@ class PosixFile : public File {
       offset += slice.size();
     }
     return absl::OkStatus();
+  }
+
+  absl::Status OverwriteAndSync(uint64_t offset, std::string bytes) override {
+    const auto start = std::chrono::steady_clock::now();
+    {
+      ASSIGN_OR_RETURN(const auto lease, BeginChange());
+      ASSIGN_OR_RETURN(const bool is_written, direct_.Write(lease.fd(), offset, bytes, path()));
+      if (!is_written) RETURN_IF_ERROR(WriteOver(lease.fd(), offset, bytes, "overwrite"));
+    }
+    // A disk without a volatile cache does all its work during a direct write, so the time of the
+    // write counts as a part of the sync.
+    return SyncSince(start);
   }
 
   absl::Status Rewrite(uint64_t from) override {
@@ -159,17 +168,7 @@ class PosixFile : public File {
 
   // The next four functions do not open the file if it is closed. It has no unsynced changes then,
   // unless a sync has failed.
-  absl::Status Sync() override {
-    const uint64_t size = size_;
-    const auto lease = UseIfOpen();
-    if (!lease) return file_->sync_error();
-    const auto start = std::chrono::steady_clock::now();
-    RETURN_IF_ERROR(file_->Sync());
-    const std::chrono::nanoseconds taken = std::chrono::steady_clock::now() - start;
-    sync_durations_->Add(Duration::Nanoseconds(taken.count()));
-    synced_end_ = size;
-    return absl::OkStatus();
-  }
+  absl::Status Sync() override { return SyncSince(std::chrono::steady_clock::now()); }
 
   void BeginWriteback() override {
     if (const auto lease = UseIfOpen()) file_->BeginWriteback();
@@ -207,6 +206,34 @@ class PosixFile : public File {
     auto lease = descriptors_->Use(file_);
     if (lease.ok()) lease->set_changes_file();
     return lease;
+  }
+
+  absl::Status SyncSince(std::chrono::steady_clock::time_point start) {
+    const uint64_t size = size_;
+    const auto lease = UseIfOpen();
+    if (!lease) return file_->sync_error();
+    RETURN_IF_ERROR(file_->Sync());
+    const std::chrono::nanoseconds taken = std::chrono::steady_clock::now() - start;
+    sync_durations_->Add(Duration::Nanoseconds(taken.count()));
+    synced_end_ = size;
+    return absl::OkStatus();
+  }
+
+  // Returns the number of bytes read.
+  absl::StatusOr<size_t> ReadInto(uint64_t offset, std::span<char> bytes) const {
+    ASSIGN_OR_RETURN(const auto lease, descriptors_->Use(file_));
+    size_t have = 0;
+    while (have < bytes.size()) {
+      const ssize_t n = pread(lease.fd(), bytes.data() + have, bytes.size() - have,
+                              static_cast<off_t>(offset + have));
+      if (n < 0) {
+        if (errno == EINTR) continue;
+        return IoError("read", path(), errno);
+      }
+      if (n == 0) break;
+      have += static_cast<size_t>(n);
+    }
+    return have;
   }
 
   std::optional<DescriptorLease> UseIfOpen() {
@@ -261,6 +288,7 @@ class PosixFile : public File {
   std::shared_ptr<ReopenableFile> file_;
   const std::shared_ptr<DurationHistogram> sync_durations_;
   const double min_free_share_;
+  DirectWriter direct_;
   std::atomic<uint64_t> size_;
   // The position after the last synced byte. After a truncation, this may be greater than the size
   // of the file, which does no harm.

@@ -176,6 +176,9 @@ class ClientEnd : public StreamEnd {
     std::unique_ptr<grpc::GenericClientAsyncReaderWriter> stream;
   };
 
+  grpc::CompletionQueue& completion_queue() override ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
+    return path_.queue;
+  }
   void StartRead(grpc::ByteBuffer* into, void* tag) override ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
     call_->stream->Read(into, tag);
   }

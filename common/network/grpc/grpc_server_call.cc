@@ -143,6 +143,9 @@ class ServerEnd : public StreamEnd {
     std::optional<grpc::GenericServerAsyncReaderWriter> stream{&*context};
   };
 
+  grpc::CompletionQueue& completion_queue() override ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
+    return intake_.queue;
+  }
   void StartRead(grpc::ByteBuffer* into, void* tag) override ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
     call_->stream->Read(into, tag);
   }

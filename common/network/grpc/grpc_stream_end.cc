@@ -2,6 +2,7 @@
 
 #include "common/base/budget/grpc_limits.h"
 #include "common/network/grpc/grpc_convert.h"
+#include "common/network/grpc/immediate_completion.h"
 
 namespace conclave::grpc_transport {
 namespace {
@@ -11,6 +12,9 @@ constexpr size_t kMaxUndeliveredBytes = 1 << 20;
 // The memory of an open call, and that of a waiting message in addition to its bytes, roughly.
 constexpr size_t kCallBytes = 16 << 10;
 constexpr size_t kMessageOverheadBytes = 512;
+// Only a small write on a stream that is not busy may end without a poller thread.
+constexpr size_t kSmallMessageBytes = 32 << 10;
+constexpr Duration kBusyWriteInterval = Duration::Microseconds(200);
 
 }  // namespace
 
@@ -87,31 +91,47 @@ void StreamEnd::Delivered(size_t size) {
 }
 
 void StreamEnd::MaybeWrite() {
-  if (!sending_ || Over() || write_running_ || queue_.empty()) return;
+  while (sending_ && !Over() && !write_running_ && !queue_.empty()) BeginWrite();
+  // Call the handler only if it waits for this. An unnecessary task costs as much as a message.
+  if (!anything_to_write() && !write_failed_ && std::exchange(drain_wanted_, false)) {
+    PostToHandler([](StreamEnd&, StreamHandler& handler) { handler.OnDrained(); });
+  }
+}
+
+void StreamEnd::BeginWrite() {
   write_running_ = true;
   write_buffer_.Swap(&queue_.front());
   queue_.pop_front();
   OperationStarted();
-  StartWrite(write_buffer_, written_.tag());
+  const auto start = [this]() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
+    StartWrite(write_buffer_, written_.tag());
+  };
+  const MonotonicTime now = executor_->clock().Now();
+  // If writes follow each other closely, a poller thread reports their end. The sender then
+  // collects more for its next message, and lets other tasks run in between.
+  if (now - std::exchange(last_write_, now) < kBusyWriteInterval ||
+      write_buffer_.Length() > kSmallMessageBytes)
+    return start();
+  if (const auto ok = StartAndTakeCompletion(completion_queue(), written_.tag(), start))
+    FinishWrite(*ok);
 }
 
-void StreamEnd::OnWritten(bool ok) {
-  const CompletionScope scope(*this);
+void StreamEnd::FinishWrite(bool ok) {
   OperationEnded();
   write_running_ = false;
   pending_bytes_ -= write_buffer_.Length();
   write_buffer_.Clear();
   UpdateCharge();
-  if (!ok) {
-    // The stream is broken. The cause is reported by another operation of the call.
-    write_failed_ = true;
-    DropQueue();
-  }
+  if (ok) return;
+  // The stream is broken. The cause is reported by another operation of the call.
+  write_failed_ = true;
+  DropQueue();
+}
+
+void StreamEnd::OnWritten(bool ok) {
+  const CompletionScope scope(*this);
+  FinishWrite(ok);
   MaybeWrite();
-  // Call the handler only if it waits for this. An unnecessary task costs as much as a message.
-  if (ok && !write_running_ && std::exchange(drain_wanted_, false)) {
-    PostToHandler([](StreamEnd&, StreamHandler& handler) { handler.OnDrained(); });
-  }
   Advance();
   ReleaseIfDone();
 }

@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_COMMON_NETWORK_GRPC_GRPC_STREAM_END_H_
 #define CONCLAVE_COMMON_NETWORK_GRPC_GRPC_STREAM_END_H_
 
+#include <grpcpp/completion_queue.h>
 #include <grpcpp/support/byte_buffer.h>
 
 #include <cstddef>
@@ -64,6 +65,7 @@ class StreamEnd : public std::enable_shared_from_this<StreamEnd> {
   explicit StreamEnd(Executor* executor) : executor_(executor) {}
   virtual ~StreamEnd() = default;
 
+  virtual grpc::CompletionQueue& completion_queue() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) = 0;
   // Starts a gRPC read or write.
   virtual void StartRead(grpc::ByteBuffer* into, void* tag)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) = 0;
@@ -142,6 +144,9 @@ class StreamEnd : public std::enable_shared_from_this<StreamEnd> {
  private:
   void OnRead(bool ok);
   void OnWritten(bool ok);
+  // Starts to write the first message of the queue.
+  void BeginWrite() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void FinishWrite(bool ok) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void Delivered(size_t size);
   void UpdateCharge() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
@@ -155,6 +160,7 @@ class StreamEnd : public std::enable_shared_from_this<StreamEnd> {
   grpc::ByteBuffer read_buffer_ ABSL_GUARDED_BY(mutex_);
   std::deque<grpc::ByteBuffer> queue_ ABSL_GUARDED_BY(mutex_);
   bool write_running_ ABSL_GUARDED_BY(mutex_) = false;
+  MonotonicTime last_write_ ABSL_GUARDED_BY(mutex_);
   bool write_failed_ ABSL_GUARDED_BY(mutex_) = false;
   size_t pending_bytes_ ABSL_GUARDED_BY(mutex_) = 0;
   mutable bool drain_wanted_ ABSL_GUARDED_BY(mutex_) = false;

@@ -95,6 +95,7 @@ class LocalStream {
     void Start(MessageHandler<In>* handler) override { pipe_->server = handler; }
     void Send(const Out& message) override {
       pipe_->is_server_waiting = pipe_->pacing == Pacing::kServer;
+      const LendingScope lending(pipe_->client_executor);
       pipe_->client_executor.Post([pipe = pipe_, message = Out(message)]() mutable {
         if (pipe->client != nullptr) pipe->client->OnMessage(std::move(message));
       });

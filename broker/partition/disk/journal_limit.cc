@@ -1,0 +1,75 @@
+#include "broker/partition/disk/journal_limit.h"
+
+#include <algorithm>
+#include <cstdlib>
+
+namespace conclave::broker {
+namespace {
+
+// A write that is this large and this much slower than the fastest one has mostly waited for the
+// transfer of bytes: its own, or those that the segments write meanwhile.
+constexpr uint64_t kLargeWriteBytes = 128 << 10;
+constexpr int64_t kSlowWriteFactor = 4;
+// Common cloud volumes allow about 40 KiB for each operation. With much smaller syncs of segments,
+// the operations are used up before the bandwidth.
+constexpr uint64_t kEfficientSyncBytes = 32 << 10;
+
+constexpr Duration kJournalPeriod = Duration::Milliseconds(500);
+constexpr Duration kSegmentsPeriod = Duration::Seconds(2);
+constexpr Duration kShortestChoice = Duration::Seconds(10);
+constexpr Duration kLongestChoice = Duration::Seconds(80);
+
+Duration Doubled(Duration time) { return std::clamp(time * 2, kShortestChoice, kLongestChoice); }
+
+}  // namespace
+
+uint64_t JournalLimit::MaxBytes(MonotonicTime now) {
+  static const char* const forced = getenv("JL");                     // EXPERIMENT
+  if (forced != nullptr) return static_cast<uint64_t>(atol(forced));  // EXPERIMENT
+  const MutexLock lock(mutex_);
+  prefers_segments_ ? JudgeSegments(now) : JudgeJournal(now);
+  return prefers_segments_ ? kTinyBytes : usual_bytes_;
+}
+
+void JournalLimit::JournalWritten(uint64_t bytes, MonotonicTime start, MonotonicTime end) {
+  const MutexLock lock(mutex_);
+  const Duration took = end - start;
+  fastest_write_ = std::min(fastest_write_, took);
+  if (bytes >= kLargeWriteBytes && took >= fastest_write_ * kSlowWriteFactor)
+    period_.transfer_time = period_.transfer_time + took;
+}
+
+void JournalLimit::SegmentsSynced(uint64_t new_bytes) {
+  const MutexLock lock(mutex_);
+  ++period_.segment_syncs;
+  period_.segment_bytes += new_bytes;
+}
+
+void JournalLimit::JudgeJournal(MonotonicTime now) {
+  const Duration length = now - period_.start;
+  if (length < kJournalPeriod) return;
+  const bool is_short_of_bandwidth = period_.transfer_time * 2 >= length;
+  period_ = {now};
+  if (!is_short_of_bandwidth || now < changed_at_ + journal_time_) return;
+  // If the shortage is back at once, the journal is tried less often.
+  const bool is_back = now < changed_at_ + journal_time_ + kShortestChoice;
+  segments_time_ = is_back ? Doubled(segments_time_) : kShortestChoice;
+  prefers_segments_ = true;
+  changed_at_ = now;
+}
+
+void JournalLimit::JudgeSegments(MonotonicTime now) {
+  if (now - period_.start < kSegmentsPeriod) return;
+  const bool are_efficient = period_.segment_syncs > 0 &&
+                             period_.segment_bytes >= period_.segment_syncs * kEfficientSyncBytes;
+  const bool is_first_period = period_.start == changed_at_;
+  period_ = {now};
+  // Only the journal can show whether the shortage has ended, so it gets a turn from time to time.
+  if (are_efficient && now < changed_at_ + segments_time_) return;
+  // If the segments were worse from the beginning, the disk is short of operations, too.
+  journal_time_ = is_first_period && !are_efficient ? Doubled(journal_time_) : Duration();
+  prefers_segments_ = false;
+  changed_at_ = now;
+}
+
+}  // namespace conclave::broker
