@@ -20,16 +20,28 @@ uint64_t TailBudget::Register(LogTail* tail) {
 }
 
 void TailBudget::Add(uint64_t id, uint64_t entry, size_t bytes) {
-  used_ += bytes;
+  memory_.Add(bytes);
   order_.push_back({id, entry});
   // The entries of deleted logs use no bytes, so their number needs its own limit.
-  const size_t max_entries = std::max(bytes_ / kLeastBytesOfBatch, kLeastTailEntries);
-  while ((used_ > bytes_ || order_.size() > max_entries) && !order_.empty()) {
-    const EntryId oldest = order_.front();
-    order_.pop_front();
-    const auto tail = tails_.find(oldest.tail);
-    if (tail != tails_.end()) tail->second->DropFirst(oldest.entry);
+  const size_t max_entries = std::max(this->bytes() / kLeastBytesOfBatch, kLeastTailEntries);
+  while ((memory_.IsExceeded(/*has_one_user=*/false) || order_.size() > max_entries) &&
+         !order_.empty()) {
+    DropOldest();
   }
+}
+
+void TailBudget::DropOldest() {
+  const EntryId oldest = order_.front();
+  order_.pop_front();
+  if (old_entries_ > 0) --old_entries_;
+  const auto tail = tails_.find(oldest.tail);
+  if (tail != tails_.end()) tail->second->DropFirst(oldest.entry);
+}
+
+void TailBudget::Tick() {
+  if (!memory_.is_shared() || ++ticks_ % kTicksToKeep != 0) return;
+  while (old_entries_ > 0 && memory_.IsTotalHalfUsed()) DropOldest();
+  old_entries_ = order_.size();
 }
 
 LogTail::LogTail(TailBudget* budget)

@@ -6,7 +6,9 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <utility>
 
+#include "common/base/budget/memory_share.h"
 #include "common/base/buffer/buffer.h"
 #include "common/base/types/ids.h"
 
@@ -15,13 +17,21 @@ namespace conclave::log {
 class LogTail;
 
 // A common memory limit for the tails of many logs. When it is exceeded, the oldest batches of all
-// logs are dropped first. Not thread-safe. Must outlive the tails.
+// logs are dropped first. Each shard has a budget, which may use the memory that the others leave
+// free. Not thread-safe. Must outlive the tails.
 class TailBudget {
  public:
-  explicit TailBudget(size_t bytes) : bytes_(bytes) {}
+  // A shard keeps a batch for at least this many calls of Tick(), unless it needs the memory
+  // itself.
+  static constexpr int kTicksToKeep = 5;
 
-  size_t bytes() const { return bytes_; }
-  size_t used() const { return used_; }
+  explicit TailBudget(MemoryShare memory) : memory_(std::move(memory)) {}
+
+  size_t bytes() const { return memory_.limit_bytes(); }
+  size_t used() const { return memory_.used_bytes(); }
+
+  // Call this once a second. It drops old batches if other shards may need their memory.
+  void Tick();
 
  private:
   friend class LogTail;
@@ -29,15 +39,18 @@ class TailBudget {
   uint64_t Register(LogTail* tail);
   void Unregister(uint64_t id) { tails_.erase(id); }
   void Add(uint64_t id, uint64_t entry, size_t bytes);
-  void Release(size_t bytes) { used_ -= bytes; }
+  void Release(size_t bytes) { memory_.Remove(bytes); }
+  void DropOldest();
 
   struct EntryId {
     uint64_t tail;
     uint64_t entry;
   };
 
-  const size_t bytes_;
-  size_t used_ = 0;
+  MemoryShare memory_;
+  int ticks_ = 0;
+  // So many entries at the front of `order_` are at least kTicksToKeep old at the next check.
+  size_t old_entries_ = 0;
   uint64_t last_tail_ = 0;
   std::map<uint64_t, LogTail*> tails_;
   // The entries of all tails in the order of their appends. An entry may already be gone from its

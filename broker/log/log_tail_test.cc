@@ -25,7 +25,7 @@ std::string Read(const LogTail& tail, int64_t from, size_t max_bytes, int64_t li
 }
 
 TEST(LogTailTest, ReadsWhatWasAppendedLast) {
-  TailBudget budget(10'000);
+  TailBudget budget{MemoryShare(10'000)};
   LogTail tail(&budget);
   EXPECT_EQ(Read(tail, 0, 1000, 100), "nothing");
   for (int n = 1; n < 5; ++n) Append(tail, n);
@@ -40,7 +40,7 @@ TEST(LogTailTest, ReadsWhatWasAppendedLast) {
 }
 
 TEST(LogTailTest, FollowsTheLog) {
-  TailBudget budget(10'000);
+  TailBudget budget{MemoryShare(10'000)};
   LogTail tail(&budget);
   for (int n = 0; n < 5; ++n) Append(tail, n);
   tail.TruncateTo(Offset(7));
@@ -58,7 +58,7 @@ TEST(LogTailTest, FollowsTheLog) {
 }
 
 TEST(LogTailTest, AllTailsShareTheBudget) {
-  TailBudget budget(5 * kBatchBytes);
+  TailBudget budget{MemoryShare(5 * kBatchBytes)};
   LogTail one(&budget);
   auto other = std::make_unique<LogTail>(&budget);
   for (int n = 0; n < 3; ++n) Append(one, n);
@@ -80,7 +80,7 @@ TEST(LogTailTest, AllTailsShareTheBudget) {
 }
 
 TEST(LogTailTest, ABatchLargerThanTheBudgetIsNotKept) {
-  TailBudget budget(kBatchBytes / 2);
+  TailBudget budget{MemoryShare(kBatchBytes / 2)};
   LogTail tail(&budget);
   Append(tail, 0);
   EXPECT_EQ(budget.used(), 0u);

@@ -53,12 +53,13 @@ ReplicaSet::ReplicaSet(Options options, Environment environment, SharedDirectory
                [this](const std::vector<PartitionId>& changed) { processor_.Process(changed); }),
       reads_(environment_.readers, environment_.executor),
       sender_({.cluster_id = options_.cluster_id, .self = self()}, partitions_, pending_, image_,
-              reads_, environment_.executor),
+              reads_, *options_.copy_pace, environment_.executor),
       receiver_(
           {.cluster_id = options_.cluster_id,
            .self = self(),
            .shard = options_.number,
-           .random = environment_.random},
+           .random = environment_.random,
+           .pace = *options_.copy_pace},
           partitions_, pending_, [this](const PartitionId& id) { ReplaceDamagedLog(id); },
           environment_.transport, environment_.executor),
       isr_changes_(self(), partitions_, pending_, environment_.controllers, environment_.executor),
@@ -74,7 +75,7 @@ ReplicaSet::ReplicaSet(Options options, Environment environment, SharedDirectory
       opener_({.self = self(),
                .replica_lag_time_max = options_.replica_lag_time_max,
                .free_bytes_min = options_.free_bytes_min,
-               .tail_bytes = options_.tail_bytes,
+               .tail_memory = options_.tail_memory,
                .shards = options_.shard.count},
               directory_, environment_.fs, partitions_, pending_, environment_.executor.clock()),
       recovery_(
@@ -96,6 +97,7 @@ ReplicaSet::ReplicaSet(Options options, Environment environment, SharedDirectory
       compactor_(options_.compaction, partitions_, changes_, reads_, run_state_, opener_.space(),
                  environment_.executor, environment_.background),
       lease_(partitions_, pending_, environment_.executor, [this] { OnLeaseChanged(); }) {
+  copy_pace().SetFloor(options_.copy_floor);
   if (shared_.was_away) remover_.SetWasAway();
   remover_.SetSecondLogs(shared_.second_logs);
   logs_.SetJudge(std::bind_front(&PartitionRemover::FateOfDeleted, &remover_));
@@ -165,6 +167,7 @@ void ReplicaSet::SetOptions(const Options& options) {
   logs_.SetDeletionDelay(options.file_delete_delay);
   retention_timer_.SetDelay(options.retention_check_interval);
   compactor_.SetOptions(options.compaction);
+  copy_pace().SetFloor(options.copy_floor);
   producer_expiry_.SetLimits(options.producers.expiration, options.producers.max_entries);
   opener_.space().SetMinBytes(options.free_bytes_min);
   if (!opener_.SetLagTimeMax(options.replica_lag_time_max)) return;
@@ -507,6 +510,7 @@ void ReplicaSet::EverySecond() {
   receiver_.Tick();
   environment_.executor.PostAfter(Duration::Seconds(1), [this] { EverySecond(); });
   if (run_state_.has_failed()) return;
+  opener_.tail_budget().Tick();
   opener_.space().Refresh();
   if (!opener_.space().failure().ok()) return run_state_.Fail(opener_.space().failure());
   opener_.write_failures().Expire(environment_.executor.clock().Now());

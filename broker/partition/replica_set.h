@@ -40,8 +40,10 @@
 #include "broker/partition/replica_processor.h"
 #include "broker/partition/replica_reporter.h"
 #include "broker/partition/shared_directory.h"
+#include "broker/partition/streams/copy_pace.h"
 #include "broker/partition/streams/replication_receiver.h"
 #include "broker/partition/streams/replication_sender.h"
+#include "common/base/budget/memory_share.h"
 #include "common/base/executor/executor.h"
 #include "common/base/fs/file_system.h"
 #include "common/base/random/random.h"
@@ -74,7 +76,11 @@ class ReplicaSet {
     // The broker refuses new records while the disk has fewer free bytes than this.
     uint64_t free_bytes_min = 0;
     // The total size of recently appended batches that stay in memory for all partitions.
-    size_t tail_bytes = size_t{32} << 20;
+    // All shards of a broker have copies of one object.
+    MemoryShare tail_memory{size_t{32} << 20};
+    // All shards of a broker share this object.
+    std::shared_ptr<CopyPace> copy_pace = std::make_shared<CopyPace>();
+    uint64_t copy_floor = CopyPace::kDefaultFloor;
     Compactor::Options compaction;
     ProducerExpiry::Options producers = {};
   };
@@ -104,7 +110,7 @@ class ReplicaSet {
   ~ReplicaSet();
 
   void AddMethods(MethodTable& table);
-  // Applies the options that can change at run time: all times and limits except `tail_bytes`.
+  // Applies the options that can change at run time: all times and limits except `tail_memory`.
   void SetOptions(const Options& options);
 
   // Removes the clean-stop marker and opens all logs of the shard. Calls `done` when each
@@ -152,6 +158,9 @@ class ReplicaSet {
   LeadershipLease& lease() { return lease_; }
   const LeadershipLease& lease() const { return lease_; }
   TrafficByTopic& traffic() { return opener_.traffic(); }
+  // The number of the shard in the broker.
+  int number() const { return options_.number; }
+  CopyPace& copy_pace() const { return *options_.copy_pace; }
   ReadScheduler& reads() { return reads_; }
   const ReadScheduler& reads() const { return reads_; }
   // Reports that a consumer reads from a follower of this shard.

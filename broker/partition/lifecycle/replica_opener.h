@@ -18,6 +18,7 @@
 #include "broker/partition/disk/write_failures.h"
 #include "broker/partition/replica/partition_states.h"
 #include "broker/partition/replica/pending_replicas.h"
+#include "common/base/budget/memory_share.h"
 #include "common/base/clock/clock.h"
 #include "common/base/fs/file_system.h"
 #include "common/base/types/ids.h"
@@ -34,7 +35,7 @@ class ReplicaOpener {
     // The broker refuses new records while the disk has fewer free bytes than this.
     uint64_t free_bytes_min = 0;
     // The total size of recently appended batches that stay in memory for all partitions.
-    size_t tail_bytes = 0;
+    MemoryShare tail_memory{0};
     // The number of shards of the directory.
     int shards = 1;
   };
@@ -57,7 +58,7 @@ class ReplicaOpener {
         clock_(clock),
         space_(fs, directory_->path(), options.free_bytes_min, options.shards),
         set_aside_(fs, directory_->set_aside_path()),
-        tail_budget_(options.tail_bytes) {}
+        tail_budget_(options.tail_memory) {}
 
   // Applies to the replicas that are opened later. Returns true if the time has changed.
   bool SetLagTimeMax(Duration time) {
@@ -79,6 +80,7 @@ class ReplicaOpener {
   absl::Status Add(const std::string& directory, const log::PartitionIdentity& identity,
                    OpenedLog log, Origin origin);
 
+  log::TailBudget& tail_budget() { return tail_budget_; }
   FreeSpace& space() { return space_; }
   const FreeSpace& space() const { return space_; }
   WriteFailures& write_failures() { return write_failures_; }

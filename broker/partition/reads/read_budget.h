@@ -2,13 +2,14 @@
 #define CONCLAVE_BROKER_PARTITION_READS_READ_BUDGET_H_
 
 #include <algorithm>
+#include <atomic>
 #include <cstddef>
 
 namespace conclave::broker {
 
 // Divides a fixed amount of memory evenly among the fetches that read from files. A fetch never
 // waits for memory, so a client that has stopped reading cannot block the others; the shares only
-// become smaller. Not thread-safe. Must outlive its shares.
+// become smaller. All shards of a broker share one budget. Thread-safe. Must outlive its shares.
 class ReadBudget {
  public:
   static constexpr size_t kTotalBytes = size_t{32} << 20;
@@ -25,21 +26,17 @@ class ReadBudget {
 
     // How many bytes from files the fetch may put into its next response.
     size_t bytes() const {
-      return std::clamp(budget_.total_bytes_ / budget_.shares_, kMinShareBytes, kMaxShareBytes);
+      return std::clamp(kTotalBytes / budget_.shares_, kMinShareBytes, kMaxShareBytes);
     }
 
    private:
     ReadBudget& budget_;
   };
 
-  // Each of the broker's `shards` has its own budget.
-  explicit ReadBudget(size_t shards = 1) : total_bytes_(kTotalBytes / shards) {}
-
   size_t shares() const { return shares_; }
 
  private:
-  const size_t total_bytes_;
-  size_t shares_ = 0;
+  std::atomic<size_t> shares_ = 0;
 };
 
 }  // namespace conclave::broker

@@ -109,6 +109,7 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   // copy, so its syncs have low priority. They start at once, because the leader waits for them
   // before it sends more.
   void SetInIsr(bool is_in_isr) { is_in_isr_ = is_in_isr; }
+  bool IsCatchingUp() const { return follower_ != nullptr && !is_in_isr_; }
   // Sets whether this replica may have acknowledged records that the leader lacks
   // (PartitionRecord.not_compared). If so, it copies records to the SetAsideStore before every
   // truncation. Otherwise it does so only if it truncates below its high watermark.
@@ -303,7 +304,6 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   bool MustSyncSegments() const;
   // Returns true if a power loss could remove records.
   bool HasUnsafeRecords() const { return log_->recoverable_offset() < log_->log_end(); }
-  bool IsCatchingUp() const { return follower_ != nullptr && !is_in_isr_; }
   void SyncFailed(const absl::Status& why);
   void AfterAppend(const absl::Status& result);
   void ReportWrite(WriteFailures::Operation operation, const absl::Status& result);

@@ -28,6 +28,8 @@ class CopyThrottle {
   void Sent(const PartitionId& id, size_t bytes);
   void Forget(const PartitionId& id) { buckets_.erase(id); }
 
+  // Adds a partition that waits for another limit.
+  void Wait(const PartitionId& id) { waiting_.insert(id); }
   std::set<PartitionId> TakeWaiting() { return std::exchange(waiting_, {}); }
 
  private:

@@ -88,6 +88,8 @@ void FollowerStream::OnMessage(v1::FollowerMessage message) {
   for (const v1::FollowerPosition& position : message.positions()) HandlePosition(position);
   for (const v1::FollowerAck& ack : message.acks()) HandleAcknowledgement(ack);
   if (message.is_receiving()) ReportReceiving();
+  if (message.producers_are_delayed() && last_copy_ && Now() - *last_copy_ < CopyPace::kPeriod)
+    context_.pace.ReceiverIsDelayed(Now());
   Flush();
 }
 
@@ -334,7 +336,9 @@ size_t FollowerStream::AddPartition(const PartitionId& id, size_t max_bytes,
   session->sent_log_start = current.log_start;
   const size_t bytes = read.batches.size();
   if (bytes > 0 && !leader->InIsr(*follower_)) {
-    catch_up_.Sent(id, read.next_offset, bytes, replica->appended_bytes());
+    const size_t old_bytes = catch_up_.Sent(id, read.next_offset, bytes, replica->appended_bytes());
+    last_copy_ = Now();
+    context_.pace.Sent(leader->HasMinimumIsr() ? old_bytes : 0, *last_copy_);
     throttle_.Sent(id, bytes);
     catch_up_left_ -= std::min(catch_up_left_, bytes);
   }
@@ -370,22 +374,35 @@ absl::StatusOr<std::optional<log::LogRead>> FollowerStream::ReadRecords(const Re
 
 size_t FollowerStream::AllowanceOfCopy(const Replica& replica) {
   // Producers already wait for a replica that is about to join the ISR (KAFKA-6937).
-  const auto rate = replica.leader()->IsAwaited(*follower_)
-                        ? std::nullopt
-                        : limits_.RateOf(replica.id(), *follower_);
-  if (!rate) {
+  if (replica.leader()->IsAwaited(*follower_)) {
     throttle_.Forget(replica.id());
     return SIZE_MAX;
   }
-  const size_t allowance =
-      throttle_.Allowance(replica.id(), *rate, replica.appended_bytes(), Now());
-  if (allowance > 0 || throttle_timer_) return allowance;
+  const size_t allowance = std::min(AllowanceOfMove(replica), AllowanceOfPace(replica));
+  if (allowance > 0) return allowance;
+  throttle_.Wait(replica.id());
+  if (throttle_timer_) return 0;
   throttle_timer_ = context_.executor.PostAfter(CopyThrottle::kInterval, [this] {
     throttle_timer_.reset();
     for (const PartitionId& id : throttle_.TakeWaiting()) Offer(id);
     Flush();
   });
   return 0;
+}
+
+size_t FollowerStream::AllowanceOfMove(const Replica& replica) {
+  if (const auto rate = limits_.RateOf(replica.id(), *follower_))
+    return throttle_.Allowance(replica.id(), *rate, replica.appended_bytes(), Now());
+  throttle_.Forget(replica.id());
+  return SIZE_MAX;
+}
+
+size_t FollowerStream::AllowanceOfPace(const Replica& replica) {
+  // Below its minimum, the partition refuses records until the copy is complete.
+  if (!replica.leader()->HasMinimumIsr()) return SIZE_MAX;
+  // New records come on top of the limit, so a copy catches up however busy its partition is.
+  return context_.pace.Allowance(Now()) +
+         catch_up_.NewBytes(replica.id(), replica.appended_bytes());
 }
 
 void FollowerStream::OnReadReady(const PartitionId& id) {

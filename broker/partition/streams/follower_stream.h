@@ -14,6 +14,7 @@
 #include "broker/partition/replica/partition_table.h"
 #include "broker/partition/replica/pending_replicas.h"
 #include "broker/partition/streams/catch_up_window.h"
+#include "broker/partition/streams/copy_pace.h"
 #include "broker/partition/streams/copy_throttle.h"
 #include "broker/partition/streams/follower_reads.h"
 #include "broker/partition/streams/move_limits.h"
@@ -59,6 +60,7 @@ class FollowerStream : private MessageHandler<v1::FollowerMessage> {
     PendingReplicas& pending;
     const MetadataImage& image;
     ReadScheduler& reads;
+    CopyPace& pace;
     Executor& executor;
   };
   struct Events {
@@ -127,9 +129,11 @@ class FollowerStream : private MessageHandler<v1::FollowerMessage> {
   // the catch-up limit.
   absl::StatusOr<std::optional<log::LogRead>> ReadRecords(const Replica& replica, Offset next,
                                                           size_t max_bytes);
-  // Returns how many bytes the limit of a move allows now. If that is 0, the partition is offered
+  // Returns how many bytes the limits of copies allow now. If that is 0, the partition is offered
   // again later.
   size_t AllowanceOfCopy(const Replica& replica);
+  size_t AllowanceOfMove(const Replica& replica);
+  size_t AllowanceOfPace(const Replica& replica);
   void OnReadReady(const PartitionId& id);
   void ForgetReads(const PartitionId& id);
   void AddHighWatermark(const PartitionId& id, LeaderMessage& message);
@@ -146,6 +150,8 @@ class FollowerStream : private MessageHandler<v1::FollowerMessage> {
   bool closing_ = false;
   MonotonicTime last_received_;
   MonotonicTime last_sent_;
+  // When the stream has last sent records to a replica outside the ISR.
+  std::optional<MonotonicTime> last_copy_;
   // The partitions that are being sent. Their logs agree up to the follower's position.
   PartitionTable<SessionState> sessions_;
   SendScheduler scheduler_;

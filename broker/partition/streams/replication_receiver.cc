@@ -140,6 +140,7 @@ class ReplicationReceiver::LeaderStream : private Stream::Handler {
   void Send(v1::FollowerMessage& message) {
     message.set_has_readers(Now() < owner_.has_readers_until_);
     last_sent_ = Now();
+    message.set_producers_are_delayed(owner_.options_.pace.AreProducersDelayed(last_sent_));
     stream_.Send(message);
   }
 
@@ -267,6 +268,7 @@ class ReplicationReceiver::LeaderStream : private Stream::Handler {
                                            tombstones_removed_below};
       Continue(*replica, follower->OnBeginAt(session, epoch, begin, partition.producers()));
     } else {
+      if (!batches.empty() && replica->IsCatchingUp()) owner_.options_.pace.Received(Now());
       appends_.Deliver(*replica,
                        {session,
                         epoch,

@@ -11,6 +11,7 @@
 #include "broker/partition/replica/partition_table.h"
 #include "broker/partition/replica/pending_replicas.h"
 #include "broker/partition/replica/replica.h"
+#include "broker/partition/streams/copy_pace.h"
 #include "common/base/executor/executor.h"
 #include "common/base/random/random.h"
 #include "common/base/types/ids.h"
@@ -34,6 +35,7 @@ class ReplicationReceiver {
     int shard = 0;
     // Varies the pauses between attempts to reach a leader.
     Random random;
+    CopyPace& pace;
   };
   // Must replace a log that has lost records by an empty one, which copies the partition again.
   using ReplaceLog = std::function<void(const PartitionId&)>;

@@ -8,12 +8,12 @@ namespace conclave::broker {
 
 ReplicationSender::ReplicationSender(const Options& options, PartitionStates& partitions,
                                      PendingReplicas& pending, const MetadataImage& image,
-                                     ReadScheduler& reads, Executor& executor)
+                                     ReadScheduler& reads, CopyPace& pace, Executor& executor)
     : options_({.cluster_id = options.cluster_id,
                 .self = options.self,
                 .peer_timeout = kPeerTimeout,
                 .keepalive_interval = kKeepaliveInterval}),
-      context_{options_, partitions, pending, image, reads, executor} {}
+      context_{options_, partitions, pending, image, reads, pace, executor} {}
 
 void ReplicationSender::Accept(std::unique_ptr<Stream> stream) {
   const uint64_t number = ++last_number_;

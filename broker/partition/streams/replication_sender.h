@@ -9,6 +9,7 @@
 #include "broker/partition/replica/partition_states.h"
 #include "broker/partition/replica/pending_replicas.h"
 #include "broker/partition/replica/replica.h"
+#include "broker/partition/streams/copy_pace.h"
 #include "broker/partition/streams/follower_stream.h"
 #include "common/base/executor/executor.h"
 #include "common/base/types/ids.h"
@@ -38,7 +39,8 @@ class ReplicationSender {
   static constexpr Duration kKeepaliveInterval = Duration::Seconds(1);
 
   ReplicationSender(const Options& options, PartitionStates& partitions, PendingReplicas& pending,
-                    const MetadataImage& image, ReadScheduler& reads, Executor& executor);
+                    const MetadataImage& image, ReadScheduler& reads, CopyPace& pace,
+                    Executor& executor);
 
   void Accept(std::unique_ptr<Stream> stream);
 

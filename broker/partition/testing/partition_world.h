@@ -49,7 +49,7 @@ class PartitionWorld {
                 }),
         opener({.self = BrokerId(1),
                 .replica_lag_time_max = Duration::Seconds(10),
-                .tail_bytes = tail_bytes},
+                .tail_memory = MemoryShare(tail_bytes)},
                directory, *fs, partitions, pending, clock) {}
   ~PartitionWorld() { partitions.TakeReplicas(); }
 

@@ -17,10 +17,11 @@ namespace conclave::broker {
 
 using fetch_methods::FetchResponse;
 
-FetchService::FetchService(ReplicaSet& replicas, Executor& executor, size_t shards)
+FetchService::FetchService(ReplicaSet& replicas, Executor& executor,
+                           std::shared_ptr<ReadBudget> budget, size_t shards)
     : replicas_(replicas),
       executor_(executor),
-      budget_(shards),
+      budget_(std::move(budget)),
       selector_(replicas),
       shards_(shards) {}
 
@@ -34,7 +35,7 @@ FetchContext FetchService::ContextOf(const RequestContext& caller) {
           },
           .partitions = replicas_.partitions(),
           .reads = replicas_.reads(),
-          .budget = budget_,
+          .budget = *budget_,
           .executor = executor_,
           .find_source =
               [this, guard = caller.guard, listener = caller.listener](

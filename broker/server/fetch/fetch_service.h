@@ -29,8 +29,9 @@ namespace conclave::broker {
 class FetchService {
  public:
   // `shards` is the number of the broker's shards. The service gets an equal share of the broker's
-  // limits.
-  FetchService(ReplicaSet& replicas, Executor& executor, size_t shards);
+  // memory for sessions.
+  FetchService(ReplicaSet& replicas, Executor& executor, std::shared_ptr<ReadBudget> budget,
+               size_t shards);
 
   void AddMethods(MethodTable& table);
   const ReplicaSelector& selector() const { return selector_; }
@@ -58,7 +59,7 @@ class FetchService {
 
   ReplicaSet& replicas_;
   Executor& executor_;
-  ReadBudget budget_;
+  const std::shared_ptr<ReadBudget> budget_;
   ReplicaSelector selector_;
   const size_t shards_;
   int64_t most_session_bytes_ = 0;

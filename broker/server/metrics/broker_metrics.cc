@@ -64,6 +64,11 @@ constexpr Metric kWaitingReads{
     "The number of reads from files that wait for a free thread (log.read.threads). Running reads "
     "are not counted, so a few slow consumers may leave it at 0."};
 
+constexpr Metric kCopySlowdowns{
+    "conclave_copy_slowdown_seconds_total", MetricType::kCounter,
+    "The time in which the broker has slowed down moves and followers that catch up, because "
+    "producers were delayed. See replica.copy.min.bytes.per.second."};
+
 constexpr Metric kRecompressed{"conclave_recompressed_bytes_total", MetricType::kCounter,
                                "The size of the batches that leaders have converted to the "
                                "compression.type of their topics, by side: input or output."};
@@ -123,6 +128,7 @@ constexpr const Metric* kBrokerMetrics[] = {&kActive,
                                             &kWaitingReads,
                                             &kUncommitted,
                                             &kReplicationLag,
+                                            &kCopySlowdowns,
                                             &kRecompressed,
                                             &kRecompressionWaiting,
                                             &kCompactions,
@@ -225,6 +231,9 @@ void AddShardMetrics(ReplicaSet& replicas, Executor& executor, ShardSamples& res
   samples.Add(kDamaged, static_cast<double>(replicas.partitions().Troubled().size()));
   samples.Add(kFileReads, static_cast<double>(replicas.reads().finished()));
   samples.Add(kWaitingReads, static_cast<double>(replicas.reads().waiting()));
+  // All shards share the pace.
+  if (replicas.number() == 0)
+    samples.Add(kCopySlowdowns, replicas.copy_pace().slowdown_time().seconds());
   samples.Add(kRepairs, static_cast<double>(replicas.damage_repair().repairs()));
   AddCompaction(replicas, executor.clock().Now(), samples);
   const auto& producers = replicas.producer_expiry().counters();

@@ -38,7 +38,7 @@ BrokerThreads::BrokerThreads(const BrokerConfig& config,
                   .name = "broker", .takes_lent_threads = true, .keeps_own_thread = true});
   for (int i = 0; i < plan_.network; ++i)
     kafka_.push_back(&Add(absl::StrCat("kafka-", i), /*takes_lent_threads=*/true));
-  for (int i = 0; plan_.TotalShards() > 1 && i < plan_.TotalShards(); ++i)
+  for (int i = 0; plan_.TotalShards() > 1 && i < plan_.network; ++i)
     setup_.routers.push_back(&Add(absl::StrCat("router-", i), /*takes_lent_threads=*/true));
   auto shards = plan_.shards.begin();
   for (const DirectoryClaim& claim : directories) {
@@ -47,12 +47,12 @@ BrokerThreads::BrokerThreads(const BrokerConfig& config,
       continue;
     }
     const int count = *shards++;
+    const ThreadPlan::Workers workers = ThreadPlan::WorkersFor(config, count);
     DirectorySetup setup{claim.path, claim.identity->directory_id, claim.fs.get(),
-                         &syncs_.emplace_back(std::max(config.sync_threads, count))};
+                         &syncs_.emplace_back(workers.syncs)};
     setup.total_bytes = claim.total_bytes;
     setup.file_system = claim.file_system;
-    for (int i = 0; i < count; ++i)
-      setup.shards.push_back(AddShard(std::max(config.read_threads / count, 2)));
+    setup.shards = AddShards(count, workers);
     setup_.directories.push_back(std::move(setup));
   }
 }
@@ -62,25 +62,40 @@ ThreadExecutor& BrokerThreads::Add(const std::string& name, bool takes_lent_thre
       clock_, ThreadExecutor::Options{.name = name, .takes_lent_threads = takes_lent_threads});
 }
 
-ShardExecutors BrokerThreads::AddShard(int readers) {
-  const size_t number = shards_.size();
-  // A network thread may run the tasks of a shard only if there is no other shard. Otherwise it
-  // would delay the requests for the other shards.
-  ThreadExecutor& partitions = Add(absl::StrCat("shard-", number), plan_.TotalShards() == 1);
-  shards_.push_back(&partitions);
-  ShardExecutors shard{
-      &partitions,
-      &Add(absl::StrCat("background-", number)),
-      {},
-      {&Add(absl::StrCat("files-append-", number)), &Add(absl::StrCat("files-remove-", number)),
-       &Add(absl::StrCat("files-other-", number))},
-      &Add(absl::StrCat("compress-", number))};
-  for (int i = 0; i < readers; ++i) {
-    shard.readers.push_back(&Add(absl::StrCat("read-", number, "-", i)));
-    // The first thread serves reads for which producers wait.
-    if (i > 0) shard.readers.back()->Post(LowerThreadPriority);
+std::vector<Executor*> BrokerThreads::AddWorkers(const std::string& name, int count) {
+  std::vector<Executor*> added;
+  for (int i = 0; i < count; ++i) added.push_back(&Add(absl::StrCat(name, "-", workers_[name]++)));
+  return added;
+}
+
+std::vector<ShardExecutors> BrokerThreads::AddShards(int count,
+                                                     const ThreadPlan::Workers& workers) {
+  const auto background = AddWorkers("background", workers.background);
+  const auto appends = AddWorkers("files-append", workers.file_worker_sets);
+  const auto removals = AddWorkers("files-remove", workers.file_worker_sets);
+  const auto other_changes = AddWorkers("files-other", workers.file_worker_sets);
+  const auto compressors = AddWorkers("compress", workers.compressors);
+  const auto urgent_readers = AddWorkers("read-urgent", workers.urgent_readers);
+  std::vector<Executor*> readers = AddWorkers("read", workers.readers);
+  for (Executor* reader : readers) reader->Post(LowerThreadPriority);
+  std::vector<ShardExecutors> shards;
+  for (size_t i = 0; i < static_cast<size_t>(count); ++i) {
+    const auto one_of = [i](const std::vector<Executor*>& all) { return all[i % all.size()]; };
+    // A network thread may run the tasks of a shard only if there is no other shard. Otherwise it
+    // would delay the requests for the other shards.
+    ThreadExecutor& own = Add(absl::StrCat("shard-", shards_.size()), plan_.TotalShards() == 1);
+    shards_.push_back(&own);
+    ShardExecutors& shard = shards.emplace_back(
+        ShardExecutors{&own,
+                       one_of(background),
+                       {one_of(urgent_readers)},
+                       {one_of(appends), one_of(removals), one_of(other_changes)},
+                       one_of(compressors)});
+    // A busy shard can use all readers. Each shard begins with another one.
+    shard.readers.insert(shard.readers.end(), readers.begin(), readers.end());
+    std::rotate(readers.begin(), readers.begin() + 1, readers.end());
   }
-  return shard;
+  return shards;
 }
 
 void BrokerThreads::AddMetrics(MetricSamples& samples) const {

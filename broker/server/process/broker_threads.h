@@ -2,6 +2,7 @@
 #define CONCLAVE_BROKER_SERVER_PROCESS_BROKER_THREADS_H_
 
 #include <deque>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -34,7 +35,9 @@ class BrokerThreads {
 
  private:
   ThreadExecutor& Add(const std::string& name, bool takes_lent_threads = false);
-  ShardExecutors AddShard(int readers);
+  // Adds `count` executors for work that may block.
+  std::vector<Executor*> AddWorkers(const std::string& name, int count);
+  std::vector<ShardExecutors> AddShards(int count, const ThreadPlan::Workers& workers);
 
   const Clock& clock_;
   const ThreadPlan plan_;
@@ -42,6 +45,8 @@ class BrokerThreads {
   // Declared after the executors, because they post to them.
   std::deque<SyncPool> syncs_;
   std::vector<Executor*> kafka_;
+  // The number of workers with each name.
+  std::map<std::string, int> workers_;
   std::vector<const ThreadExecutor*> shards_;
   ShardSet::Setup setup_;
 };

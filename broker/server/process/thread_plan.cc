@@ -18,6 +18,19 @@ ThreadPlan ThreadPlan::For(const BrokerConfig& config, int directories, int cpus
   return plan;
 }
 
+ThreadPlan::Workers ThreadPlan::WorkersFor(const BrokerConfig& config, int shards) {
+  const auto one_for_every = [shards](int count) { return (shards + count - 1) / count; };
+  const int all_readers = std::max(config.read_threads, one_for_every(2));
+  // A shard uses only one of the urgent readers.
+  const int urgent_readers = std::clamp(all_readers / 4, 1, shards);
+  return {.syncs = std::max(config.sync_threads, one_for_every(4)),
+          .urgent_readers = urgent_readers,
+          .readers = all_readers - urgent_readers,
+          .file_worker_sets = one_for_every(8),
+          .background = one_for_every(4),
+          .compressors = one_for_every(2)};
+}
+
 int ThreadPlan::TotalShards() const { return std::accumulate(shards.begin(), shards.end(), 0); }
 
 }  // namespace conclave::broker

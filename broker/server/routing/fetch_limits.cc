@@ -13,6 +13,12 @@ int32_t MaxBytesOfPart(int32_t max_bytes, size_t parts) {
   return static_cast<int32_t>(std::max<size_t>(share, 1));
 }
 
+bool HasRecords(const fetch_methods::FetchResponse& response) {
+  return !std::ranges::all_of(response.payloads, &Buffer::empty) ||
+         std::ranges::any_of(response.message.partitions(),
+                             [](const auto& result) { return !result.records().empty(); });
+}
+
 void DropExcess(fetch_methods::FetchResponse& response, int32_t max_bytes, size_t& turn,
                 const std::function<int64_t(int)>& asked_offset,
                 const std::function<int32_t(int)>& asked_bytes) {

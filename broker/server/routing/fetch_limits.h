@@ -13,6 +13,8 @@ namespace conclave::broker {
 // within the limit.
 int32_t MaxBytesOfPart(int32_t max_bytes, size_t parts);
 
+bool HasRecords(const fetch_methods::FetchResponse& response);
+
 // Removes records until the response is within its size limit. Each shard returns at least one
 // batch, but only the first batch of a response may exceed the limit (KIP-74). The partition at
 // index `turn` is served first. Afterwards, `turn` is the first partition that lost its records, so

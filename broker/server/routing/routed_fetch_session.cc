@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "broker/server/routing/fetch_limits.h"
 #include "broker/server/routing/request_items.h"
 #include "common/base/error/error.h"
 
@@ -19,10 +20,11 @@ void RoutedFetchSession::OnMessage(v1::FetchSessionRequest request) {
   if (!request.incremental()) mode_ = FetchMode::Of(request.fetch());
   mode_.CopyTo(*request.mutable_fetch());
   max_bytes_ = request.fetch().max_bytes();
-  auto requests = routes_.Split(std::move(request), finder_);
+  auto requests = routes_.Split(std::move(request), finder_, busy_shards_);
   if (!requests.ok()) return End(requests.status());
   std::erase_if(parts_, [&](const auto& part) { return !requests->contains(part.first); });
   joint_wait_->Reset();
+  busy_shards_ = 0;
   unanswered_ = requests->size();
   for (auto& [shard, part] : *requests) PartOf(shard)->Send(std::move(part));
   if (requests->empty()) Respond();
@@ -41,12 +43,15 @@ RoutedFetchSession::Part& RoutedFetchSession::PartOf(int shard) {
 }
 
 void RoutedFetchSession::OnResponse(fetch_methods::FetchResponse response) {
+  if (HasRecords(response)) ++busy_shards_;
   for (int i = 0; i < response.message.partitions_size(); ++i) MoveItem(response, i, response_);
   if (--unanswered_ == 0) Respond();
 }
 
 void RoutedFetchSession::Respond() {
   fetch_methods::FetchResponse response = std::exchange(response_, {});
+  // After a pause, any number of shards may have records.
+  if (busy_shards_ == 0) busy_shards_ = SIZE_MAX;
   routes_.Finish(response, max_bytes_);
   stream_->Send(response);
   if (is_half_closed_) return End(absl::OkStatus());

@@ -38,6 +38,8 @@ class RoutedFetchSession
   bool has_begun_ = false;
   // The first request decides this for the whole session.
   FetchMode mode_;
+  // The number of shards that have had records for the last response, or have them for this one.
+  size_t busy_shards_ = SIZE_MAX;
   // These describe the request in progress.
   size_t unanswered_ = 0;
   int32_t max_bytes_ = 0;

@@ -22,7 +22,8 @@ void SessionRoutes::Add(const Route& route, Parts& parts) {
 }
 
 absl::StatusOr<SessionRoutes::Parts> SessionRoutes::Split(v1::FetchSessionRequest request,
-                                                          const ShardFinder& finder) {
+                                                          const ShardFinder& finder,
+                                                          size_t busy_shards) {
   if (!request.incremental()) *this = {};
   Parts parts;
   for (const auto& [shard, count] : counts_) parts[shard].set_incremental(true);
@@ -52,7 +53,7 @@ absl::StatusOr<SessionRoutes::Parts> SessionRoutes::Split(v1::FetchSessionReques
   std::erase_if(parts, [this](const auto& part) { return !counts_.contains(part.first); });
   v1::FetchRequest& limits = *request.mutable_fetch();
   limits.clear_partitions();
-  limits.set_max_bytes(MaxBytesOfPart(limits.max_bytes(), parts.size()));
+  limits.set_max_bytes(MaxBytesOfPart(limits.max_bytes(), std::min(parts.size(), busy_shards)));
   for (auto& [shard, part] : parts) part.mutable_fetch()->MergeFrom(limits);
   return parts;
 }

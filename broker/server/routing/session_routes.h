@@ -22,8 +22,10 @@ class SessionRoutes {
   using Parts = std::map<int, v1::FetchSessionRequest>;
 
   // Returns a request for each shard that has partitions now. It is not incremental if the shard
-  // had none before. Returns INVALID_REQUEST if the session gets too large.
-  absl::StatusOr<Parts> Split(v1::FetchSessionRequest request, const ShardFinder& finder);
+  // had none before. Returns INVALID_REQUEST if the session gets too large. The size
+  // limit is divided among `busy_shards`: so many shards have had records for the last response.
+  absl::StatusOr<Parts> Split(v1::FetchSessionRequest request, const ShardFinder& finder,
+                              size_t busy_shards = SIZE_MAX);
 
   // Sorts a joined response, removes the records that exceed its limits, and notes which partitions
   // have an error. The order begins as that of the first request. A partition that gets records

@@ -359,7 +359,12 @@ void ProduceCall::Completed(int index, const absl::Status& status) {
   } else {
     *result.mutable_error() = ErrorFromStatus(status);
   }
-  if (--waiting_ == 0) Finish();
+  if (--waiting_ > 0) return;
+  if (status.ok() && request_.acks() == v1::ACKS_ALL && context_.copy_pace != nullptr) {
+    const MonotonicTime now = context_.executor.clock().Now();
+    context_.copy_pace->Committed(now - start_, now);
+  }
+  Finish();
 }
 
 int32_t ProduceCall::TimeoutMs() const {

@@ -13,6 +13,7 @@
 #include "broker/partition/replica/append_and_await.h"
 #include "broker/partition/replica/pending_replicas.h"
 #include "broker/partition/replica/replica.h"
+#include "broker/partition/streams/copy_pace.h"
 #include "broker/server/services/partition_lookup.h"
 #include "broker/server/services/recompression_queue.h"
 #include "broker/server/services/verification_queue.h"
@@ -41,6 +42,8 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
     VerificationQueue* verifications = nullptr;
     // This may be missing only in tests whose topics have no compression.type.
     RecompressionQueue* recompressions = nullptr;
+    // Learns how long requests with acks=all take. May be nullptr.
+    CopyPace* copy_pace = nullptr;
   };
   using Answer = std::function<void(v1::ProduceResponse)>;
 
@@ -94,6 +97,7 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
   void Finish();
 
   const Context& context_;
+  const MonotonicTime start_ = context_.executor.clock().Now();
   v1::ProduceRequest request_;
   // The batches of the partitions, until they are checked.
   std::vector<Buffer> batches_;

@@ -30,7 +30,8 @@ ProduceService::Produce ProduceTo(ReplicaSet& replicas, VerificationQueue& verif
       .find_replica = [&replicas](const PartitionId& id) { return replicas.FindForUpdate(id); },
       .executor = executor,
       .verifications = &verifications,
-      .recompressions = &recompressions});
+      .recompressions = &recompressions,
+      .copy_pace = &replicas.copy_pace()});
   return
       [context](ProduceRequest request, const RequestContext& caller, ProduceCall::Answer answer) {
         return ProduceCall::Start(*context, std::move(request), *caller.guard, std::move(answer));

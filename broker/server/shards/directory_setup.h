@@ -14,7 +14,7 @@
 
 namespace conclave::broker {
 
-// The threads of one shard.
+// The threads of one shard. Other shards of its directory may use all of them but the first.
 struct ShardExecutors {
   // Owns the partitions of the shard.
   Executor* partitions = nullptr;

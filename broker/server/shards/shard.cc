@@ -13,15 +13,13 @@ namespace {
 
 // Returns only the options that come from settings.
 ReplicaSet::Options ConfiguredOptions(const BrokerConfig& config, int count) {
-  constexpr size_t kTailBytesOfShard = size_t{16} << 20;
   const auto shards = static_cast<size_t>(count);
   ReplicaSet::Options options;
   options.replica_lag_time_max = config.replica_lag_time_max;
   options.file_delete_delay = config.file_delete_delay;
   options.retention_check_interval = config.retention_check_interval;
   options.free_bytes_min = config.free_bytes_min;
-  options.tail_bytes =
-      config.tail_bytes.value_or(std::max<size_t>(shards, 2) * kTailBytesOfShard) / shards;
+  options.copy_floor = config.copy_floor;
   options.compaction = {
       .check_interval = config.compaction_check_interval,
       .key_bytes = std::max<size_t>(config.compaction_key_bytes / shards, 1024),
@@ -38,6 +36,8 @@ ReplicaSet::Options ReplicaOptionsOf(const Shard::Context& context, int number,
   options.cluster_id = context.cluster_id;
   options.shard = scope;
   options.number = number;
+  options.copy_pace = context.copy_pace;
+  options.tail_memory = context.tail_memory;
   options.producers.all_entries = context.producer_entries;
   return options;
 }
@@ -72,6 +72,13 @@ transaction::TransactionConfig TransactionConfigOf(const BrokerConfig& broker) {
 
 }  // namespace
 
+MemoryShare Shard::TailMemoryOf(const BrokerConfig& config, int shards) {
+  constexpr size_t kTailBytesOfShard = size_t{16} << 20;
+  const auto count = static_cast<size_t>(shards);
+  return MemoryShare(config.tail_bytes.value_or(std::max<size_t>(count, 2) * kTailBytesOfShard),
+                     count);
+}
+
 Shard::Shard(const Context& context, int number, const ShardScope& scope,
              const DirectorySetup& setup, SharedDirectory& directory, const Events& events)
     : number_(number),
@@ -88,7 +95,7 @@ Shard::Shard(const Context& context, int number, const ShardScope& scope,
       recompressions_(executor_,
                       *CHECK_NOTNULL(setup.shards[static_cast<size_t>(scope.index)].compressor)),
       produce_(replicas_, verifications_, recompressions_, executor_),
-      fetch_(replicas_, executor_, static_cast<size_t>(context.shards)),
+      fetch_(replicas_, executor_, context.read_budget, static_cast<size_t>(context.shards)),
       delete_records_(replicas_, executor_),
       groups_(context.config, context.random.Fork(absl::StrCat("groups ", number)), replicas_,
               *controllers_, peers_),

@@ -7,7 +7,9 @@
 #include <memory>
 #include <set>
 
+#include "broker/partition/reads/read_budget.h"
 #include "broker/partition/replica_set.h"
+#include "broker/partition/streams/copy_pace.h"
 #include "broker/server/coordinators/peer_caller.h"
 #include "broker/server/fetch/fetch_service.h"
 #include "broker/server/groups/group_service.h"
@@ -19,6 +21,7 @@
 #include "broker/server/transactions/marker_service.h"
 #include "broker/server/transactions/orphan_finder.h"
 #include "broker/server/transactions/transaction_service.h"
+#include "common/base/budget/memory_share.h"
 #include "common/data/config/broker_config.h"
 #include "common/network/rpc/failover_caller.h"
 #include "common/network/rpc/server.h"
@@ -43,12 +46,18 @@ class Shard {
     Transport& transport;
     Random random;
     ControllerCallers controllers;
-    // The number of shards. Each gets this part of the broker's budgets.
+    // The number of shards. Each gets this part of the budgets that they do not share.
     int shards = 0;
     // See ProducerExpiry::Options::all_entries.
     std::shared_ptr<std::atomic<int64_t>> producer_entries =
         std::make_shared<std::atomic<int64_t>>();
+    std::shared_ptr<CopyPace> copy_pace = std::make_shared<CopyPace>();
+    std::shared_ptr<ReadBudget> read_budget = std::make_shared<ReadBudget>();
+    // See TailMemoryOf().
+    MemoryShare tail_memory{0};
   };
+  // Returns the memory for the newest batches of a broker with so many shards.
+  static MemoryShare TailMemoryOf(const BrokerConfig& config, int shards);
   // The state of the shard that must be polled, because no event reports its changes.
   struct Condition {
     uint64_t free_bytes = 0;

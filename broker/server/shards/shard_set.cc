@@ -31,6 +31,7 @@ absl::Status ShardSet::Open(Shard::Context context, Setup setup, const Release& 
             .shard_count();
   }
   if (context.shards == 0) return directories_.front().failure();
+  context.tail_memory = Shard::TailMemoryOf(context.config, context.shards);
   BrokerEpoch newest;
   for (const ServedDirectory& directory : directories_)
     newest = std::max(newest, directory.previous_epoch());

@@ -40,7 +40,11 @@ class MemoryShare {
     return used_ > part_ && total() - (has_one_user ? used_ : 0) > limit_;
   }
   // Returns true if this thread uses half of its part, and all threads use half of the limit.
-  bool IsHalfUsed() const { return used_ >= part_ / 2 && total() >= limit_ / 2; }
+  bool IsHalfUsed() const { return used_ >= part_ / 2 && IsTotalHalfUsed(); }
+  size_t limit_bytes() const { return limit_; }
+  bool is_shared() const { return threads_ > 1; }
+  // Returns true if all threads together use half of the limit.
+  bool IsTotalHalfUsed() const { return total() >= limit_ / 2; }
   // Returns the bytes of this thread.
   size_t used_bytes() const { return used_; }
 

@@ -107,6 +107,7 @@ absl::StatusOr<std::set<std::string>> SaslPlaintextListeners(const Settings& set
 
 void ReadLiveBrokerSettings(LiveReader read, BrokerConfig& config) {
   read("replica.lag.time.max.ms", config.replica_lag_time_max);
+  read("replica.copy.min.bytes.per.second", config.copy_floor);
   read("file.delete.delay.ms", config.file_delete_delay);
   read("log.retention.check.interval.ms", config.retention_check_interval);
   read("log.dir.free.bytes.min", config.free_bytes_min);
@@ -189,6 +190,13 @@ const SettingsSchema& BrokerSettings() {
                                "replica.lag.time.max.ms", 10000, 100, 3600000,
                                "A leader removes a follower that has not caught up for this long "
                                "from the in-sync replicas.")),
+            Live(kBrokers,
+                 BytesSetting(
+                     "replica.copy.min.bytes.per.second", 8 * 1024 * 1024, 1024, int64_t{1} << 40,
+                     "Moves and followers that catch up slow down while they delay producers. A "
+                     "broker still sends them at least this many bytes per second, "
+                     "unless a move has a lower limit. Raise it if copies matter more than "
+                     "latency.")),
             Live(kBrokers, MillisecondsSetting(
                                "file.delete.delay.ms", 60000, 0, 7LL * 24 * 3600 * 1000,
                                "How long the broker keeps the logs of a purged topic before it "
@@ -210,13 +218,15 @@ const SettingsSchema& BrokerSettings() {
                          "each of the broker.threads beyond two."),
             IntegerSetting("log.read.threads", 4, 2, 64,
                            "Number of threads that read records from the files of a directory, "
-                           "with at least two for each of the broker.threads. One of them serves "
+                           "or one for every two of its broker.threads if that is more. A quarter "
+                           "of them serves "
                            "only followers and group coordinators. Increase it for disks "
                            "that need many parallel reads."),
-            IntegerSetting("log.sync.threads", 4, 1, 64,
-                           "Number of threads for each directory that open logs at startup and "
-                           "sync them to disk, with at least one for each of its broker.threads. "
-                           "With several threads, a slow sync does not delay the others."),
+            IntegerSetting(
+                "log.sync.threads", 4, 1, 64,
+                "Number of threads for each directory that open logs at startup and "
+                "sync them to disk, or one for every four of its broker.threads if that is more. "
+                "With several threads, a slow sync does not delay the others."),
             Live(kBrokers,
                  MillisecondsSetting("log.cleaner.backoff.ms", 15000, 10, 24LL * 3600 * 1000,
                                      "How often the broker looks for logs to compact.")),
@@ -276,7 +286,8 @@ const SettingsSchema& BrokerSettings() {
                      "The conclave command and Conclave's own clients never do that.")),
             Live(kBrokers,
                  IntegerSetting(
-                     "num.partitions", 1, 1, 10000,
+                     "num.partitions", 1,
+                     1, 10000,
                      "Number of partitions of a new topic whose creator gives no number. A value "
                      "in a file or for one broker applies only to Kafka clients.")),
             Live(kBrokers,

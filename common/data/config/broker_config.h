@@ -69,6 +69,8 @@ struct BrokerConfig {
   // The memory, in bytes, in which the broker keeps the most recently appended records. Absent:
   // it depends on the number of shards.
   std::optional<size_t> tail_bytes;
+  // Copies of replicas slow down to this many bytes per second while they delay producers.
+  uint64_t copy_floor = uint64_t{8} << 20;
   int sync_threads = 4;
   int read_threads = 4;
   // How often the broker looks for logs to compact.

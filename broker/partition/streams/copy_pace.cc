@@ -1,0 +1,96 @@
+#include "broker/partition/streams/copy_pace.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace conclave::broker {
+namespace {
+
+constexpr double kIncrease = 1.15;
+constexpr double kDecrease = 0.6;
+// The first limit of a broker without producers, in bytes per second.
+constexpr double kRateWithoutProducers = 512 << 20;
+// A copy that could not use its rate may make up for this time.
+constexpr double kBurstSeconds = 0.1;
+// The disks still write a copy for a moment after it was sent.
+constexpr Duration kCopyMemory = Duration::Seconds(1);
+constexpr Duration kProducerMemory = Duration::Seconds(10);
+
+}  // namespace
+
+void CopyPace::SetFloor(uint64_t bytes_per_second) {
+  const MutexLock lock(mutex_);
+  floor_ = static_cast<double>(bytes_per_second);
+  rate_ = std::max(rate_, floor_);
+}
+
+void CopyPace::Committed(Duration waited, MonotonicTime now) {
+  const MutexLock lock(mutex_);
+  Advance(now);
+  delay_.Add(waited);
+  has_producers_until_ = now + kProducerMemory;
+}
+
+size_t CopyPace::Allowance(MonotonicTime now) {
+  const MutexLock lock(mutex_);
+  Advance(now);
+  // The clocks of two shards may have been read in the other order.
+  const Duration passed = std::max(now - filled_at_, Duration());
+  filled_at_ = filled_at_ + passed;
+  allowance_ = std::min(allowance_ + rate_ * passed.seconds(), rate_ * kBurstSeconds);
+  return static_cast<size_t>(std::max(allowance_, 0.0));
+}
+
+void CopyPace::Sent(size_t bytes, MonotonicTime now) {
+  const MutexLock lock(mutex_);
+  Advance(now);
+  allowance_ -= static_cast<double>(bytes);
+  sent_in_period_ += bytes;
+  copies_until_ = now + kCopyMemory;
+}
+
+void CopyPace::ReceiverIsDelayed(MonotonicTime now) {
+  const MutexLock lock(mutex_);
+  Advance(now);
+  is_receiver_delayed_ = true;
+  has_producers_until_ = now + kProducerMemory;
+}
+
+void CopyPace::Received(MonotonicTime now) {
+  const MutexLock lock(mutex_);
+  Advance(now);
+  copies_until_ = now + kCopyMemory;
+}
+
+bool CopyPace::AreProducersDelayed(MonotonicTime now) {
+  const MutexLock lock(mutex_);
+  Advance(now);
+  return is_delayed_;
+}
+
+Duration CopyPace::slowdown_time() const {
+  const MutexLock lock(mutex_);
+  return slowdown_time_;
+}
+
+void CopyPace::Advance(MonotonicTime now) {
+  if (now - period_start_ < kPeriod) return;
+  is_delayed_ = delay_.EndPeriod(/*has_copied=*/period_start_ < copies_until_, now);
+  rate_ = std::max(NextRate(now), floor_);
+  period_start_ = now;
+  sent_in_period_ = 0;
+  is_receiver_delayed_ = false;
+}
+
+double CopyPace::NextRate(MonotonicTime now) {
+  const double used = static_cast<double>(sent_in_period_) / (now - period_start_).seconds();
+  if (is_delayed_ || is_receiver_delayed_) {
+    if (sent_in_period_ > 0) slowdown_time_ = slowdown_time_ + kPeriod;
+    return std::min(rate_, used) * kDecrease;
+  }
+  if (now >= has_producers_until_) return std::max(kRateWithoutProducers, used * 2);
+  // A limit far above the real speed would let the next copy begin too fast.
+  return std::min(rate_ * kIncrease, std::max(used, floor_) * 2);
+}
+
+}  // namespace conclave::broker

@@ -1,0 +1,74 @@
+#ifndef CONCLAVE_BROKER_PARTITION_STREAMS_COPY_PACE_H_
+#define CONCLAVE_BROKER_PARTITION_STREAMS_COPY_PACE_H_
+
+#include <cstddef>
+#include <cstdint>
+
+#include "absl/base/thread_annotations.h"
+#include "broker/partition/streams/producer_delay.h"
+#include "common/base/executor/mutex.h"
+#include "common/base/types/time.h"
+
+namespace conclave::broker {
+
+// Limits how fast a broker sends old records to replicas outside the ISR, so that moves and
+// followers that catch up yield to producers (docs/decisions/0078-copies-yield.md). The limit falls
+// while the producers of this broker or of a receiving broker are delayed, but never below a floor.
+// Otherwise it grows without end.
+//
+// All shards of a broker share one object. It has no I/O. Thread-safe.
+class CopyPace {
+ public:
+  // The limit changes once in each period.
+  static constexpr Duration kPeriod = Duration::Milliseconds(250);
+  static constexpr uint64_t kDefaultFloor = 8 << 20;
+
+  // Sets the lowest limit, in bytes per second. It must not be 0.
+  void SetFloor(uint64_t bytes_per_second);
+
+  // Reports the time that a produce request has waited for its commit.
+  void Committed(Duration waited, MonotonicTime now);
+
+  // --- As a leader
+
+  // Returns how many bytes may be sent now. One batch may exceed that.
+  size_t Allowance(MonotonicTime now);
+  void Sent(size_t bytes, MonotonicTime now);
+  // Reports that a broker that gets a copy from this one has delayed producers.
+  void ReceiverIsDelayed(MonotonicTime now);
+
+  // --- As a follower
+
+  // Reports that a part of a copy has arrived.
+  void Received(MonotonicTime now);
+  // Returns true if the senders of copies should slow down.
+  bool AreProducersDelayed(MonotonicTime now);
+
+  // The length of all periods after which the limit was lowered, or kept at the floor.
+  Duration slowdown_time() const;
+
+ private:
+  void Advance(MonotonicTime now) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  double NextRate(MonotonicTime now) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+
+  mutable Mutex mutex_;
+  ProducerDelay delay_ ABSL_GUARDED_BY(mutex_);
+  bool is_delayed_ ABSL_GUARDED_BY(mutex_) = false;
+  // Both are bytes per second.
+  double floor_ ABSL_GUARDED_BY(mutex_) = kDefaultFloor;
+  double rate_ ABSL_GUARDED_BY(mutex_) = kDefaultFloor;
+  // A token bucket. It is negative after a batch that was larger than the allowance.
+  double allowance_ ABSL_GUARDED_BY(mutex_) = kDefaultFloor / 10;
+  MonotonicTime filled_at_ ABSL_GUARDED_BY(mutex_);
+  MonotonicTime period_start_ ABSL_GUARDED_BY(mutex_);
+  uint64_t sent_in_period_ ABSL_GUARDED_BY(mutex_) = 0;
+  bool is_receiver_delayed_ ABSL_GUARDED_BY(mutex_) = false;
+  // A copy and producers still count for a while after their last sign.
+  MonotonicTime copies_until_ ABSL_GUARDED_BY(mutex_);
+  MonotonicTime has_producers_until_ ABSL_GUARDED_BY(mutex_);
+  Duration slowdown_time_ ABSL_GUARDED_BY(mutex_);
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_PARTITION_STREAMS_COPY_PACE_H_

@@ -1,0 +1,38 @@
+#ifndef CONCLAVE_BROKER_PARTITION_STREAMS_PRODUCER_DELAY_H_
+#define CONCLAVE_BROKER_PARTITION_STREAMS_PRODUCER_DELAY_H_
+
+#include <cstdint>
+#include <optional>
+
+#include "common/base/types/time.h"
+
+namespace conclave::broker {
+
+// Notices that producers wait longer for their acknowledgements while replicas are copied. It
+// compares the geometric mean of each period with that of earlier periods without a copy. It has no
+// I/O. Not thread-safe.
+class ProducerDelay {
+ public:
+  // Producers are delayed if they wait this many times as long as usual.
+  static constexpr double kDelayFactor = 1.4;
+  // After this time, all copies have slowed down as far as they can. If producers are still
+  // delayed, the cause is a different one, and their present times become the usual ones.
+  static constexpr Duration kLongestDelay = Duration::Seconds(10);
+
+  // Reports the time that a produce request has waited for its commit.
+  void Add(Duration waited);
+  // Returns true if the requests since the previous call were delayed. `has_copied` says whether
+  // the broker has sent or received a copy meanwhile.
+  bool EndPeriod(bool has_copied, MonotonicTime now);
+
+ private:
+  // All times are natural logarithms of nanoseconds.
+  double sum_ = 0;
+  uint64_t count_ = 0;
+  std::optional<double> usual_;
+  std::optional<MonotonicTime> delayed_since_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_PARTITION_STREAMS_PRODUCER_DELAY_H_
