@@ -90,5 +90,23 @@ TEST(LogTailTest, ABatchLargerThanTheBudgetIsNotKept) {
   EXPECT_EQ(Read(none, 0, 1000, 100), "nothing");
 }
 
+TEST(LogTailTest, AShardUsesTheMemoryThatAnotherHasNotNeededForAWhile) {
+  const MemoryShare memory(8 * kBatchBytes, /*threads=*/2);
+  TailBudget busy_budget(memory);
+  TailBudget idle_budget(memory);
+  LogTail busy(&busy_budget);
+  LogTail idle(&idle_budget);
+  for (int n = 0; n < 10; ++n) Append(idle, n);
+  EXPECT_EQ(idle_budget.used(), 8 * kBatchBytes);
+  for (int n = 0; n < 10; ++n) Append(busy, n);
+  EXPECT_EQ(busy_budget.used(), 4 * kBatchBytes) << "its own part is always there";
+  for (int tick = 1; tick < 2 * TailBudget::kTicksToKeep; ++tick) idle_budget.Tick();
+  EXPECT_EQ(idle_budget.used(), 8 * kBatchBytes);
+  idle_budget.Tick();
+  for (int n = 10; n < 20; ++n) Append(busy, n);
+  EXPECT_EQ(idle_budget.used(), 0u);
+  EXPECT_EQ(busy_budget.used(), 8 * kBatchBytes);
+}
+
 }  // namespace
 }  // namespace conclave::log

@@ -1,7 +1,6 @@
 #include "broker/partition/disk/journal_limit.h"
 
 #include <algorithm>
-#include <cstdlib>
 
 namespace conclave::broker {
 namespace {
@@ -24,8 +23,6 @@ Duration Doubled(Duration time) { return std::clamp(time * 2, kShortestChoice, k
 }  // namespace
 
 uint64_t JournalLimit::MaxBytes(MonotonicTime now) {
-  static const char* const forced = getenv("JL");                     // EXPERIMENT
-  if (forced != nullptr) return static_cast<uint64_t>(atol(forced));  // EXPERIMENT
   const MutexLock lock(mutex_);
   prefers_segments_ ? JudgeSegments(now) : JudgeJournal(now);
   return prefers_segments_ ? kTinyBytes : usual_bytes_;

@@ -10,13 +10,13 @@
 namespace conclave::broker {
 namespace {
 
-// If a batch of syncs runs for longer than this, a second batch may start beside it. Small batches
-// take much less time, and a second one would need its own commit of the file system's journal.
-constexpr std::chrono::milliseconds kLongBatch(20);
+// If a batch of syncs runs for longer than this, a second batch may start beside it. A second
+// one needs its own commit of the file system's journal.
+constexpr std::chrono::milliseconds kLongBatch = SyncBatch::kLongTime;
 
 }  // namespace
 
-SyncPool::SyncPool(int threads) {
+SyncPool::SyncPool(int threads) : free_helpers_(threads - 2) {
   for (int i = 0; i < threads; ++i) threads_.emplace_back([this, i] { Work(i); });
 }
 
@@ -65,7 +65,8 @@ SyncPool::Next SyncPool::NextWork() const {
     return Next::kBatch;
   }
   if (!low_priority_.empty() && !low_priority_running_) return Next::kLowPriority;
-  return tasks_.empty() ? Next::kNothing : Next::kTask;
+  if (!tasks_.empty()) return Next::kTask;
+  return !help_wanted_.empty() && free_helpers_ > 0 ? Next::kHelp : Next::kNothing;
 }
 
 void SyncPool::AwaitWork() {
@@ -91,13 +92,7 @@ void SyncPool::Work(int number) {
     if (stopping_) return;
     const Next next = NextWork();
     if (next == Next::kBatch) {
-      ++running_batches_;
-      next_batch_at_ = std::chrono::steady_clock::now() + kLongBatch;
-      Jobs jobs = std::exchange(syncs_, {});
-      lock.Unlock();
-      RunBatch(std::move(jobs));
-      lock.Lock();
-      --running_batches_;
+      StartBatch();
       continue;
     }
     // This thread may have been the timed waiter, so another one must take over.
@@ -116,30 +111,36 @@ void SyncPool::Work(int number) {
       task();
       task = nullptr;
       lock.Lock();
+    } else if (next == Next::kHelp) {
+      HelpBatch();
     }
   }
 }
 
-// Runs a batch of syncs. Reports the results together, so that one message to another broker can
-// cover many partitions. If the batch takes long, this reports finished syncs earlier.
-void SyncPool::RunBatch(Jobs jobs) {
-  Time last_report = std::chrono::steady_clock::now();
-  Jobs done;
-  for (size_t i = 0; i < jobs.size(); ++i) {
-    if (jobs.size() > 1 && i % kWritebackGroup == 0) {
-      const size_t end = std::min(jobs.size(), i + kWritebackGroup);
-      for (size_t next = i; next < end; ++next) jobs[next].sync.BeginWriteback();
-    }
-    SyncJob& job = jobs[i];
-    job.result = job.sync.Run();
-    if (job.sync.may_use_journal()) journal_limit_.SegmentsSynced(job.sync.new_bytes());
-    done.push_back(std::move(job));
-    const Time now = std::chrono::steady_clock::now();
-    if (now - last_report < kLongBatch) continue;
-    last_report = now;
-    ReportSyncs(std::exchange(done, {}));
-  }
-  ReportSyncs(std::move(done));
+void SyncPool::StartBatch() {
+  ++running_batches_;
+  next_batch_at_ = std::chrono::steady_clock::now() + kLongBatch;
+  const size_t helpers = syncs_.size() / kSyncsPerThread;
+  const auto batch = std::make_shared<SyncBatch>(std::exchange(syncs_, {}), journal_limit_);
+  help_wanted_.insert(help_wanted_.end(), helpers, batch);
+  if (helpers > 0) wake_.NotifyOne();
+  WorkOn(batch);
+}
+
+void SyncPool::HelpBatch() {
+  std::shared_ptr<SyncBatch> batch = std::move(help_wanted_.front());
+  help_wanted_.pop_front();
+  if (--free_helpers_ > 0 && !help_wanted_.empty()) wake_.NotifyOne();
+  WorkOn(std::move(batch));
+  ++free_helpers_;
+}
+
+void SyncPool::WorkOn(std::shared_ptr<SyncBatch> batch) {
+  mutex_.Unlock();
+  const bool has_ended = batch->Work();
+  mutex_.Lock();
+  std::erase(help_wanted_, batch);
+  if (has_ended) --running_batches_;
 }
 
 void SyncPool::RunLowPriority(Jobs jobs) {

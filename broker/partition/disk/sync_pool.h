@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstddef>
 #include <deque>
+#include <memory>
 #include <thread>
 #include <utility>
 #include <vector>
@@ -12,6 +13,7 @@
 #include "absl/functional/any_invocable.h"
 #include "broker/partition/disk/journal_limit.h"
 #include "broker/partition/disk/journal_thread.h"
+#include "broker/partition/disk/sync_batch.h"
 #include "broker/partition/disk/sync_job.h"
 #include "broker/partition/disk/sync_runner.h"
 #include "common/base/executor/cond_var.h"
@@ -22,18 +24,16 @@ namespace conclave::broker {
 // Runs syncs and tasks on a few threads. Thread-safe.
 //
 // - Tasks start in the order in which they were added, and run in parallel.
-// - Syncs run in batches. One thread takes all waiting syncs, starts the write-back of many files
-//   at once, and then syncs one file after the other. The first sync usually commits the file
-//   system's journal for all of them. Syncs that arrive meanwhile form the next batch. If a batch
-//   takes long, the next one starts beside it.
+// - Syncs run in batches; see SyncBatch. One thread takes all waiting syncs, and others help it if
+//   there are many. Syncs that arrive meanwhile form the next batch. If a batch takes long, the
+//   next one starts beside it.
 // - Syncs that may use the broker's own journal go to JournalThread first. Only those that it
 //   passes on run as described above.
 // - Syncs with low priority run one after the other, with pauses in which the disk serves others.
 class SyncPool : public SyncRunner {
  public:
-  // The number of files whose write-back starts together. With more files, a log could be written
-  // again before its own sync, and its pages would go to disk twice.
-  static constexpr size_t kWritebackGroup = 64;
+  // A batch gets a further thread for each so many syncs.
+  static constexpr size_t kSyncsPerThread = 4;
 
   explicit SyncPool(int threads);
   // Waits for running work. Drops everything that has not started.
@@ -47,14 +47,17 @@ class SyncPool : public SyncRunner {
   using Time = std::chrono::steady_clock::time_point;
 
   // The kinds of work, in the order in which a thread looks for them.
-  enum class Next { kNothing, kBatch, kLowPriority, kTask };
+  enum class Next { kNothing, kBatch, kLowPriority, kTask, kHelp };
 
   void SyncSegments(Jobs jobs);
   void Work(int number);
   Next NextWork() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   // Waits until there is work that may start, or until the pool stops.
   void AwaitWork() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
-  void RunBatch(Jobs jobs);
+  // These release the lock while they work.
+  void StartBatch() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void HelpBatch() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void WorkOn(std::shared_ptr<SyncBatch> batch) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   // Runs syncs with low priority. Returns the remaining ones to the queue if urgent syncs need this
   // thread.
   void RunLowPriority(Jobs jobs);
@@ -65,6 +68,10 @@ class SyncPool : public SyncRunner {
   CondVar wake_;
   std::deque<absl::AnyInvocable<void()>> tasks_ ABSL_GUARDED_BY(mutex_);
   Jobs syncs_ ABSL_GUARDED_BY(mutex_);
+  // Each running batch is here once for each further thread that it can use.
+  std::deque<std::shared_ptr<SyncBatch>> help_wanted_ ABSL_GUARDED_BY(mutex_);
+  // The number of threads that may still help. Two threads always stay free for other work.
+  int free_helpers_ ABSL_GUARDED_BY(mutex_);
   Jobs low_priority_ ABSL_GUARDED_BY(mutex_);
   bool low_priority_running_ ABSL_GUARDED_BY(mutex_) = false;
   int idle_threads_ ABSL_GUARDED_BY(mutex_) = 0;

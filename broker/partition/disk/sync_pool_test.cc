@@ -125,11 +125,12 @@ class SyncPoolTest : public testing::Test {
     ASSERT_TRUE(sync.ok()) << sync.status();
     sync->set_low_priority(low_priority);
     std::vector<SyncJob> jobs;
-    jobs.push_back({*std::move(sync), &executor_, [this, name](const log::LogSync&, absl::Status result) {
-      const std::lock_guard lock(mutex_);
-      done_.emplace_back(name, ErrorCodeOf(result));
-      changed_.notify_all();
-    }});
+    jobs.push_back(
+        {*std::move(sync), &executor_, [this, name](const log::LogSync&, absl::Status result) {
+           const std::lock_guard lock(mutex_);
+           done_.emplace_back(name, ErrorCodeOf(result));
+           changed_.notify_all();
+         }});
     pool_.Run(std::move(jobs));
   }
   std::unique_ptr<log::PartitionLog> MakeLog(const std::string& name) {
@@ -204,14 +205,18 @@ TEST_F(SyncPoolTest, ANewBatchStartsWhileALongSyncIsRunning) {
 }
 
 TEST_F(SyncPoolTest, LimitsTheWritebackOfALargeBatch) {
-  constexpr size_t kLogs = SyncPool::kWritebackGroup + 6;
+  constexpr size_t kLogs = SyncBatch::kWritebackGroup + 6;
   Occupy("slow");
   fs_.Hold("log-0");
+  fs_.Hold("log-1");
   for (size_t i = 0; i < kLogs; ++i) Sync("log-" + std::to_string(i));
   Resume();
+  // A second thread helps the batch.
   fs_.AwaitHeld("log-0");
-  EXPECT_EQ(fs_.begun().size(), SyncPool::kWritebackGroup);
+  fs_.AwaitHeld("log-1");
+  EXPECT_EQ(fs_.begun().size(), SyncBatch::kWritebackGroup);
   fs_.Release("log-0");
+  fs_.Release("log-1");
   fs_.Release("slow");
   AwaitDone(kLogs + 1);
   EXPECT_EQ(fs_.begun().size(), kLogs);
@@ -267,6 +272,19 @@ TEST_F(SyncPoolTest, TasksRunInParallelWithSyncsAndOtherTasks) {
   Resume();
   fs_.Release("slow");
   EXPECT_EQ(AwaitDone(1), (Done{{"slow", v1::NONE}}));
+}
+
+TEST_F(SyncPoolTest, AHelperFinishesTheBatchOfASlowSync) {
+  Occupy("slow");
+  fs_.Hold("log-0");
+  fs_.Hold("log-7");
+  for (int i = 0; i < 8; ++i) Sync("log-" + std::to_string(i));
+  Resume();
+  fs_.AwaitHeld("log-0");
+  fs_.AwaitHeld("log-7");
+  for (const char* name : {"log-0", "log-7", "slow"}) fs_.Release(name);
+  const Done done = AwaitDone(9);
+  EXPECT_EQ(std::set<Done::value_type>(done.begin(), done.end()).size(), 9u);
 }
 
 }  // namespace

@@ -53,7 +53,8 @@ std::optional<PartitionId> SendScheduler::Next() {
 std::vector<PartitionId> SendScheduler::TakeHighWatermarks(bool message_is_empty,
                                                            MonotonicTime now) {
   std::vector<PartitionId> ids;
-  if (message_is_empty && now < HighWatermarksDueAt()) return ids;
+  if (now < (message_is_empty ? HighWatermarksDueAt() : next_addition_)) return ids;
+  if (!high_watermarks_.empty()) next_addition_ = now + delay_;
   for (const PartitionId& id : std::exchange(high_watermarks_, {})) {
     Partition* partition = partitions_.Find(id);
     if (partition == nullptr || !std::exchange(partition->has_high_watermark, false)) continue;

@@ -41,8 +41,9 @@ News NewsSince(const SendPosition& sent, const SendPosition& current);
 // that one with many records does not delay the others. It has no I/O. Not thread-safe.
 class SendScheduler {
  public:
-  // A new high watermark is sent with the next message. If the last message is at least this old,
-  // it gets its own message at once.
+  // A new high watermark is sent with the partition's next records. Without them, it is added to
+  // another message, but only once in this time, because it costs the follower almost as much as
+  // records. If the last message is at least this old, it gets its own message at once.
   static constexpr Duration kHighWatermarkDelay = Duration::Milliseconds(50);
 
   // Starts to send a partition. The next message can already contain it.
@@ -66,8 +67,7 @@ class SendScheduler {
   void StartMessage() { left_in_message_ = offered_.size(); }
   // Returns the next partition for the message; nullopt if there are no more.
   std::optional<PartitionId> Next();
-  // Returns the partitions that have only a new high watermark, if these should be sent now. They
-  // always fit into a message that is sent anyway.
+  // Returns the partitions that have only a new high watermark, if these should be sent now.
   std::vector<PartitionId> TakeHighWatermarks(bool message_is_empty, MonotonicTime now);
   void MessageSent(MonotonicTime now) { last_message_ = now; }
 
@@ -87,6 +87,8 @@ class SendScheduler {
   std::vector<PartitionId> high_watermarks_;
   size_t left_in_message_ = 0;
   MonotonicTime last_message_;
+  // The time before which TakeHighWatermarks() adds nothing to a message with other contents.
+  MonotonicTime next_addition_;
   Duration delay_ = kHighWatermarkDelay;
 };
 

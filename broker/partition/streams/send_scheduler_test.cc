@@ -80,6 +80,17 @@ TEST_F(SendSchedulerTest, AHighWatermarkTravelsWithRecordsOrWaitsForItsDelay) {
   EXPECT_EQ(scheduler_.TakeHighWatermarks(/*message_is_empty=*/true, At(delay)), Ids{Id(2)});
 }
 
+TEST_F(SendSchedulerTest, BusyStreamsAddHighWatermarksOnlyOnceInTheDelay) {
+  const int64_t delay = SendScheduler::kHighWatermarkDelay.milliseconds();
+  scheduler_.Start(Id(1));
+  NextMessage();
+  scheduler_.OfferHighWatermark(Id(1));
+  EXPECT_EQ(scheduler_.TakeHighWatermarks(/*message_is_empty=*/false, At(0)), Ids{Id(1)});
+  scheduler_.OfferHighWatermark(Id(1));
+  EXPECT_EQ(scheduler_.TakeHighWatermarks(/*message_is_empty=*/false, At(delay - 1)), Ids());
+  EXPECT_EQ(scheduler_.TakeHighWatermarks(/*message_is_empty=*/false, At(delay)), Ids{Id(1)});
+}
+
 TEST_F(SendSchedulerTest, AStoppedPartitionIsForgotten) {
   scheduler_.Start(Id(1));
   scheduler_.OfferHighWatermark(Id(1));

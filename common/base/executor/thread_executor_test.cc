@@ -5,6 +5,7 @@
 #include <atomic>
 #include <future>
 #include <memory>
+#include <string>
 #include <thread>
 #include <vector>
 
@@ -127,6 +128,17 @@ TEST_F(ThreadExecutorTest, ATimerThatIsDueCanBeCancelledUntilItRuns) {
 
 // --- Lent threads ---
 
+// A clock that moves only when a test moves it, so that no lent thread runs out of time.
+class HeldClock : public Clock {
+ public:
+  MonotonicTime Now() const override { return MonotonicTime() + Duration::Seconds(seconds_); }
+  WallTime WallNow() const override { return WallTime(); }
+  void Advance() { ++seconds_; }
+
+ private:
+  std::atomic<int64_t> seconds_ = 1;
+};
+
 // Waits until the executor's own thread is idle. Before that, it might run a task that the test
 // wants to run on a lent thread.
 void LetRest(ThreadExecutor& executor) {
@@ -145,7 +157,8 @@ void LetRest(ThreadExecutor& executor) {
 }
 
 TEST_F(ThreadExecutorTest, AnIdleExecutorRunsOnTheThreadThatIsLent) {
-  ThreadExecutor executor(clock_, {.takes_lent_threads = true});
+  const HeldClock clock;
+  ThreadExecutor executor(clock, {.takes_lent_threads = true});
   LetRest(executor);
   std::vector<std::thread::id> ran;
   {
@@ -172,7 +185,8 @@ TEST_F(ThreadExecutorTest, WithoutLentThreadsTasksRunOnTheExecutorsThread) {
 }
 
 TEST_F(ThreadExecutorTest, ALentThreadLeavesTheRestToTheExecutorsThread) {
-  ThreadExecutor executor(clock_, {.takes_lent_threads = true});
+  const HeldClock clock;
+  ThreadExecutor executor(clock, {.takes_lent_threads = true});
   LetRest(executor);
   int here = 0;
   int there = 0;
@@ -259,6 +273,73 @@ TEST_F(ThreadExecutorTest, StopWaitsForALentThread) {
   EXPECT_TRUE(done);
   lender.join();
   other.join();
+}
+
+// Posts `task` with a LendingScope.
+void Offer(Executor& executor, Executor::Task task) {
+  const LendingScope lend(executor);
+  executor.Post(std::move(task));
+}
+
+TEST_F(ThreadExecutorTest, AThreadVisitsAnotherExecutorAfterAllItsWaitingTasks) {
+  const HeldClock clock;
+  ThreadExecutor first(clock, {.takes_lent_threads = true});
+  ThreadExecutor second(clock, {.takes_lent_threads = true});
+  LetRest(first);
+  LetRest(second);
+  std::string order;
+  {
+    const LendingScope lend(first);
+    for (int i = 0; i < 3; ++i) {
+      first.Post([&] {
+        order += 'a';
+        Offer(second, [&] {
+          order += 'b';
+          Offer(first, [&] { order += 'c'; });
+        });
+      });
+    }
+  }
+  EXPECT_EQ(order, "aaabbbccc");
+}
+
+TEST_F(ThreadExecutorTest, ABusyExecutorWakesTheOneThatItCannotVisit) {
+  HeldClock clock;
+  ThreadExecutor first(clock, {.takes_lent_threads = true});
+  ThreadExecutor second(clock, {.takes_lent_threads = true});
+  std::promise<void> ran;
+  first.Post([&] {
+    Offer(second, [&] { ran.set_value(); });
+    clock.Advance();
+    first.Post([&] { ran.get_future().wait(); });
+  });
+  Drain(first);
+  Drain(first);
+}
+
+TEST_F(ThreadExecutorTest, AnExecutorCanKeepItsOwnThread) {
+  const HeldClock clock;
+  ThreadExecutor first(clock, {.takes_lent_threads = true, .keeps_own_thread = true});
+  ThreadExecutor second(clock, {.takes_lent_threads = true});
+  LetRest(second);
+  std::promise<bool> is_same;
+  first.Post([&] {
+    Offer(second, [&, own = std::this_thread::get_id()] {
+      is_same.set_value(own == std::this_thread::get_id());
+    });
+  });
+  EXPECT_FALSE(is_same.get_future().get());
+}
+
+TEST_F(ThreadExecutorTest, ATaskThatMayBlockVisitsAnotherExecutorAtOnce) {
+  ThreadExecutor worker(clock_, {});
+  ThreadExecutor second(clock_, {.takes_lent_threads = true});
+  worker.Post([&] {
+    std::promise<void> ran;
+    Offer(second, [&] { ran.set_value(); });
+    ran.get_future().wait();
+  });
+  Drain(worker);
 }
 
 // A clock that counts how often it is read by threads other than the one that created it.

@@ -237,5 +237,22 @@ TEST_F(ManyFilesTest, ClosesFilesWhenTheProcessHasNoFreeDescriptor) {
   for (int i = 0; i < 100; ++i) EXPECT_EQ(*files[i]->ReadAt(0, 10), std::to_string(i));
 }
 
+TEST_F(ManyFilesTest, OverwriteAndSyncWritesBlocksAndOtherRanges) {
+  const auto file = Create("a");
+  std::string expected(8192, 'o');
+  Append(*file, expected);
+  ASSERT_TRUE(file->OverwriteAndSync(4096, std::string(4096, 'n')).ok());
+  ASSERT_TRUE(file->OverwriteAndSync(4095, "xy").ok());
+  EXPECT_EQ(Contents("a"), expected.replace(4096, 4096, 4096, 'n').replace(4095, 2, "xy"));
+}
+
+TEST_F(ManyFilesTest, ReadSliceEndsWithTheFile) {
+  const auto file = Create("a");
+  Append(*file, "abcdef");
+  EXPECT_EQ(file->ReadSlice(1, 3)->view(), "bcd");
+  EXPECT_EQ(file->ReadSlice(4, 100)->view(), "ef");
+  EXPECT_EQ(file->ReadSlice(9, 100)->view(), "");
+}
+
 }  // namespace
 }  // namespace conclave

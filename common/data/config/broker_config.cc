@@ -223,10 +223,11 @@ const SettingsSchema& BrokerSettings() {
                            "only followers and group coordinators. Increase it for disks "
                            "that need many parallel reads."),
             IntegerSetting(
-                "log.sync.threads", 4, 1, 64,
+                "log.sync.threads", 12, 1, 64,
                 "Number of threads for each directory that open logs at startup and "
                 "sync them to disk, or one for every four of its broker.threads if that is more. "
-                "With several threads, a slow sync does not delay the others."),
+                "With several threads, a slow sync does not delay the others, and the syncs of "
+                "many logs share a flush of the disk."),
             Live(kBrokers,
                  MillisecondsSetting("log.cleaner.backoff.ms", 15000, 10, 24LL * 3600 * 1000,
                                      "How often the broker looks for logs to compact.")),
@@ -286,8 +287,7 @@ const SettingsSchema& BrokerSettings() {
                      "The conclave command and Conclave's own clients never do that.")),
             Live(kBrokers,
                  IntegerSetting(
-                     "num.partitions", 1,
-                     1, 10000,
+                     "num.partitions", 1, 1, 10000,
                      "Number of partitions of a new topic whose creator gives no number. A value "
                      "in a file or for one broker applies only to Kafka clients.")),
             Live(kBrokers,

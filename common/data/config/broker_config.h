@@ -71,7 +71,7 @@ struct BrokerConfig {
   std::optional<size_t> tail_bytes;
   // Copies of replicas slow down to this many bytes per second while they delay producers.
   uint64_t copy_floor = uint64_t{8} << 20;
-  int sync_threads = 4;
+  int sync_threads = 12;
   int read_threads = 4;
   // How often the broker looks for logs to compact.
   Duration compaction_check_interval = Duration::Seconds(15);

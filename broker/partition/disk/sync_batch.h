@@ -1,0 +1,56 @@
+#ifndef CONCLAVE_BROKER_PARTITION_DISK_SYNC_BATCH_H_
+#define CONCLAVE_BROKER_PARTITION_DISK_SYNC_BATCH_H_
+
+#include <chrono>
+#include <cstddef>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include "absl/base/thread_annotations.h"
+#include "broker/partition/disk/journal_limit.h"
+#include "broker/partition/disk/sync_job.h"
+#include "common/base/executor/mutex.h"
+
+namespace conclave::broker {
+
+// The syncs of segments that begin together. The write-back of many files starts at once, and then
+// one or more threads sync one file after the other. The first sync usually commits the file
+// system's journal for all of them, and syncs that run at the same time share a flush of the disk.
+//
+// The results are reported together, so that one message to another broker can cover many
+// partitions. If the batch takes long, finished syncs are reported earlier. Thread-safe.
+class SyncBatch {
+ public:
+  // The number of files whose write-back starts together. With more files, a log could be written
+  // again before its own sync, and its pages would go to disk twice.
+  static constexpr size_t kWritebackGroup = 64;
+  // Small batches take much less time than this.
+  static constexpr std::chrono::milliseconds kLongTime{20};
+
+  // `limit` learns the sizes of the syncs, and must outlive this object.
+  SyncBatch(std::vector<SyncJob> jobs, JournalLimit& limit)
+      : jobs_(std::move(jobs)), limit_(limit) {}
+
+  // Runs syncs until all have begun. Returns true if this thread has finished the last one.
+  bool Work();
+
+ private:
+  std::optional<SyncJob> TakeNext();
+  // Returns true for the last job.
+  bool Finish(SyncJob job);
+
+  Mutex mutex_;
+  std::vector<SyncJob> jobs_ ABSL_GUARDED_BY(mutex_);
+  JournalLimit& limit_;
+  // The numbers of the jobs that have begun, and that have ended.
+  size_t taken_ ABSL_GUARDED_BY(mutex_) = 0;
+  size_t finished_ ABSL_GUARDED_BY(mutex_) = 0;
+  std::vector<SyncJob> unreported_ ABSL_GUARDED_BY(mutex_);
+  std::chrono::steady_clock::time_point last_report_ ABSL_GUARDED_BY(mutex_) =
+      std::chrono::steady_clock::now();
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_PARTITION_DISK_SYNC_BATCH_H_
