@@ -36,7 +36,7 @@ TEST(ConsumerSilenceTest, AsksAnotherBrokerWhileAStreamIsSilent) {
   size_t partitions = 0;
   consumer.Poll(1, MonotonicTime::Never(),
                 [&](Consumer::PollResult read) { partitions = read.value().size(); });
-  EXPECT_TRUE(cluster.RunUntil([&] { return partitions == 1; }, Duration::Seconds(13)));
+  EXPECT_TRUE(cluster.RunUntil([&] { return partitions == 1; }, Duration::Seconds(3)));
 }
 
 }  // namespace

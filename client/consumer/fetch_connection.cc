@@ -56,6 +56,7 @@ bool FetchConnection::CheckSilence() {
 
 void FetchConnection::OnMessage(fetch_methods::FetchResponse response) {
   silent_ = false;
+  heard_at_ = executor_.clock().Now();
   unanswered_since_.reset();
   const auto& partitions = response.message.partitions();
   has_partition_error_ = std::ranges::any_of(

@@ -77,6 +77,10 @@ class FetchConnection
   // Returns true if the stream has waited for a message since the previous call, and none has
   // arrived. A stream that is closed or does not read is not waiting.
   bool CheckSilence();
+  // Returns when the stream last delivered a message; nullopt if it has not, or is not being read.
+  std::optional<MonotonicTime> heard_at() const {
+    return open() && reading_ ? heard_at_ : std::nullopt;
+  }
 
  private:
   void OnMayOpen() override;
@@ -90,6 +94,7 @@ class FetchConnection
   Members members_;
   bool reading_ = true;
   bool silent_ = false;
+  std::optional<MonotonicTime> heard_at_;
   bool has_partition_error_ = false;
   std::optional<MonotonicTime> unanswered_since_;
 };

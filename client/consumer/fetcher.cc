@@ -21,6 +21,11 @@ namespace {
 
 // An idle partition and a broker that hangs or is cut off look the same on a stream.
 constexpr Duration kSilenceCheckInterval = Duration::Seconds(3);
+// The cluster replaces a leader on a dead machine between these two times after its last message.
+// The consumer refreshes its metadata more often then.
+constexpr Duration kEarliestFailover = Duration::Milliseconds(1500);
+constexpr Duration kLatestFailover = Duration::Seconds(4);
+constexpr Duration kFailoverCheckInterval = Duration::Milliseconds(400);
 
 TopicPartition NameOf(const v1::FetchPartitionResult& result) {
   return {result.topic(), PartitionIndex(result.partition())};
@@ -81,8 +86,29 @@ void Fetcher::UpdateStreams() {
   }
 }
 
+MonotonicTime Fetcher::NextFailoverCheck() const {
+  MonotonicTime next = MonotonicTime::Never();
+  for (const auto& [endpoint, connection] : connections_) {
+    const std::optional<MonotonicTime> heard_at = connection->heard_at();
+    if (!heard_at) continue;
+    const MonotonicTime at =
+        std::max(*heard_at + kEarliestFailover, failover_checked_at_ + kFailoverCheckInterval);
+    if (at < *heard_at + kLatestFailover) next = std::min(next, at);
+  }
+  return next;
+}
+
+MonotonicTime Fetcher::next_silence_check() const {
+  if (connections_.empty()) return MonotonicTime::Never();
+  return std::min(silence_check_at_, NextFailoverCheck());
+}
+
 void Fetcher::CheckSilentStreams() {
   const MonotonicTime now = context_.Now();
+  if (now >= NextFailoverCheck()) {
+    failover_checked_at_ = now;
+    context_.metadata.Refresh();
+  }
   if (now < silence_check_at_) return;
   silence_check_at_ = now + kSilenceCheckInterval;
   for (const auto& [endpoint, connection] : connections_) {

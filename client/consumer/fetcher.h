@@ -32,9 +32,7 @@ class Fetcher : private FetchConnection::Owner {
   void UpdateStreams();
   // Refreshes the metadata if a stream is silent, because its broker may no longer be the leader.
   void CheckSilentStreams();
-  MonotonicTime next_silence_check() const {
-    return connections_.empty() ? MonotonicTime::Never() : silence_check_at_;
-  }
+  MonotonicTime next_silence_check() const;
   // Resumes the streams whose buffers have room again. Call this after records were taken.
   void ThrottleAll();
 
@@ -55,6 +53,9 @@ class Fetcher : private FetchConnection::Owner {
                       const absl::Status& why);
   // Calls ReturnToLeader() for all partitions of the stream that its broker follows.
   void ReturnToLeaders(const FetchConnection& from, const absl::Status& why);
+  // Returns when to refresh the metadata because a stream has just become silent; Never() if all
+  // streams have been silent for long.
+  MonotonicTime NextFailoverCheck() const;
   // Opens a silent stream to a follower again. Leaves the follower if it has not answered a stream
   // that was opened at `overdue_before` or earlier.
   void ProbeFollower(FetchConnection& connection, MonotonicTime overdue_before);
@@ -67,6 +68,7 @@ class Fetcher : private FetchConnection::Owner {
   // The streams to the brokers, by the broker's address.
   std::map<std::string, std::unique_ptr<FetchConnection>> connections_;
   MonotonicTime silence_check_at_;
+  MonotonicTime failover_checked_at_;
 };
 
 }  // namespace conclave::client

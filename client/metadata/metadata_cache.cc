@@ -65,6 +65,7 @@ MetadataCache::MetadataCache(Options options, Transport& transport, Executor& ex
 MetadataCache::~MetadataCache() {
   executor_.Cancel(timer_);
   executor_.Cancel(age_timer_);
+  executor_.Cancel(patience_timer_);
 }
 
 void MetadataCache::Watch(const std::string& topic) {
@@ -91,22 +92,44 @@ void MetadataCache::Schedule() {
 void MetadataCache::Ask() {
   wanted_ = false;
   asking_ = true;
+  if (unanswered_.contains(endpoint_)) SelectUnasked();
+  SendRequest();
+}
+
+bool MetadataCache::SelectUnasked() {
+  for (const auto& [id, broker] : brokers_) {
+    if (unanswered_.contains(broker.endpoint)) continue;
+    endpoint_ = broker.endpoint;
+    return true;
+  }
+  return false;
+}
+
+void MetadataCache::SendRequest() {
   ++asked_;
   v1::GetMetadataRequest request;
   for (const auto& [name, topic] : topics_) request.add_topics(name);
   const std::string endpoint = endpoint_;
   const MonotonicTime now = executor_.clock().Now();
-  CallMethod(
-      transport_, endpoint, metadata_methods::kGetMetadata, request,
-      {.deadline = now + options_.attempt_timeout}, executor_,
-      lifetime_.Guard([this, endpoint, now](absl::StatusOr<v1::GetMetadataResponse> response) {
-        Answered(endpoint, now, std::move(response));
-      }));
+  unanswered_.insert(endpoint);
+  patience_timer_ = executor_.PostAfter(options_.patience, lifetime_.Guard([this] {
+    if (SelectUnasked()) SendRequest();
+  }));
+  CallMethod(transport_, endpoint, metadata_methods::kGetMetadata, request,
+             {.deadline = now + options_.attempt_timeout}, executor_,
+             lifetime_.Guard([this, endpoint, now, refresh = refreshes_](
+                                 absl::StatusOr<v1::GetMetadataResponse> response) {
+               unanswered_.erase(unanswered_.find(endpoint));
+               if (refresh == refreshes_) return Answered(endpoint, now, std::move(response));
+               if (!response.ok()) Failed(endpoint);
+             }));
 }
 
 void MetadataCache::Answered(const std::string& endpoint, MonotonicTime asked_at,
                              absl::StatusOr<v1::GetMetadataResponse> response) {
   asking_ = false;
+  ++refreshes_;
+  executor_.Cancel(patience_timer_);
   last_asked_at_ = asked_at;
   const MonotonicTime now = executor_.clock().Now();
   last_failure_ = response.ok() ? CheckAnswer(*response) : ExplainFailure(response.status());

@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -53,6 +54,9 @@ class MetadataCache {
     Duration failed_pause_max = Duration::Seconds(1);
     // How long the cache waits for the answer of one broker.
     Duration attempt_timeout = Duration::Seconds(5);
+    // After this time without an answer, the cache also asks another broker, because the first one
+    // may be on a dead machine. The first answer counts.
+    Duration patience = Duration::Milliseconds(300);
   };
 
   struct Broker {
@@ -147,6 +151,9 @@ class MetadataCache {
  private:
   void Schedule();
   void Ask();
+  void SendRequest();
+  // Selects a known broker that owes no answer. Returns false if there is none.
+  bool SelectUnasked();
   void Answered(const std::string& endpoint, MonotonicTime asked_at,
                 absl::StatusOr<v1::GetMetadataResponse> response);
   absl::Status CheckAnswer(const v1::GetMetadataResponse& response) const;
@@ -180,6 +187,10 @@ class MetadataCache {
   MonotonicTime ask_not_before_;
   TimerId timer_;
   TimerId age_timer_;
+  TimerId patience_timer_;
+  // The number of finished refreshes, and the endpoint of each request that has no answer yet.
+  uint64_t refreshes_ = 0;
+  std::multiset<std::string> unanswered_;
   Backoff unchanged_pause_;
   Backoff failed_pause_;
   absl::Status last_failure_;

@@ -64,6 +64,22 @@ TEST_F(MetadataCacheTest, ReportsSinceWhenATopicIsUnknown) {
   EXPECT_FALSE(cache_->Find("nothing")->unknown_since);
 }
 
+TEST_F(MetadataCacheTest, DoesNotWaitForABrokerThatHangs) {
+  cluster_.world().CreateTopic("t", 1);
+  Make({"broker-1:7400"});
+  cache_->Watch("t");
+  ASSERT_TRUE(Known("t"));
+  ASSERT_EQ(cache_->endpoint(), "broker-1:7400");
+  cluster_.wire().Cut(FakeCluster::NameOf(1), FakeCluster::kClient);
+  cluster_.world().MoveLeader("t", 0, 3);
+  cache_->Refresh();
+  EXPECT_TRUE(
+      cluster_.RunUntil([&] { return Leader("t", 0).first == 3; }, Duration::Milliseconds(500)));
+  // The timeout of the first request is no failure of a later refresh.
+  cluster_.RunFor(Duration::Seconds(6));
+  EXPECT_TRUE(cache_->last_failure().ok());
+}
+
 TEST_F(MetadataCacheTest, AsksAnotherBrokerWhenOneIsGone) {
   cluster_.world().CreateTopic("t", 1);
   Make({"nobody:1", "broker-2:7400"});

@@ -149,13 +149,17 @@ void ProduceConnection::Break(const absl::Status& status, bool unknown) {
   }
 }
 
+MonotonicTime ProduceConnection::SilentSince() const {
+  const MonotonicTime sent_at = requests_.begin()->second.sent_at;
+  return std::max(sent_at, answered_at_.value_or(sent_at));
+}
+
 // A broker that enforces a quota reads the requests slowly. As long as it answers some of them, the
 // others are not overdue.
 MonotonicTime ProduceConnection::OverdueAt() const {
-  const MonotonicTime sent_at = requests_.begin()->second.sent_at;
   const size_t transfer_seconds = requests_.begin()->second.bytes / kSlowLinkBytesPerSecond;
-  return std::max(sent_at, answered_at_.value_or(sent_at)) + options_.request_timeout +
-         kAnswerGrace + Duration::Seconds(static_cast<int64_t>(transfer_seconds));
+  return SilentSince() + options_.request_timeout + kAnswerGrace +
+         Duration::Seconds(static_cast<int64_t>(transfer_seconds));
 }
 
 // Sets one timer for the oldest request. If that request was answered meanwhile, the timer is set

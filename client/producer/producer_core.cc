@@ -39,7 +39,11 @@ constexpr size_t kBusyRequests = 2;
 
 // If a broker has not answered a request for this long, it may hang. The producer then checks
 // whether another broker has become the leader.
-constexpr Duration kSilence = Duration::Seconds(2);
+constexpr Duration kSilence = Duration::Seconds(1);
+// The cluster replaces a leader on a dead machine within this time. Until then, the producer checks
+// a broker that answers nothing at the shorter interval.
+constexpr Duration kFailoverTime = Duration::Seconds(4);
+constexpr Duration kFailoverCheckInterval = Duration::Milliseconds(50);
 
 constexpr Duration kRaiseLimitsInterval = Duration::Seconds(10);
 
@@ -510,8 +514,13 @@ void Producer::Core::RetryMoved(MonotonicTime now) {
 
 void Producer::Core::CheckSilentBrokers(MonotonicTime now) {
   if (now < silence_check_at_) return;
-  silence_check_at_ = now + kSilence / 2;
+  silence_check_at_ = now + kSilence;
   for (const auto& [broker, connection] : connections_) {
+    if (!connection->idle() && now < connection->SilentSince() + kFailoverTime) {
+      const MonotonicTime next =
+          std::max(connection->SilentSince() + kSilence, now + kFailoverCheckInterval);
+      silence_check_at_ = std::min(silence_check_at_, next);
+    }
     const auto& items = connection->UnansweredSince(now - kSilence);
     if (items.empty()) continue;
     // The broker may hang, or it may only wait for slow replicas. The metadata shows the
