@@ -1,0 +1,258 @@
+"""Measures how long a dead machine stops a producer, and counts false elections.
+
+Three machines have a controller and a broker each. A machine is a network namespace, and a bridge
+in a fourth namespace connects them with the clients. A machine whose link is down sends no TCP
+reset, like one that has lost power. This needs root, `ip` and `tc`.
+
+Usage: dead_machine.py PROGRAMS_DIR [--repeats N] [--overload-seconds N] [--only NAME]
+"""
+
+import argparse
+import contextlib
+import json
+import os
+import random
+import signal
+import statistics
+import subprocess
+import sys
+import tempfile
+import time
+
+MACHINES = (1, 2, 3)
+TOPIC = "t"
+# A broker becomes a witness one session timeout after its start.
+WARM_UP_SECONDS = 7
+# This is longer than the session timeout, so that a failover without witnesses is measured, too.
+OUTAGE_SECONDS = 9
+SLOW_LINK_SECONDS = 30
+TIMEOUT_SECONDS = 120
+
+
+def _run(*command):
+    result = subprocess.run(command, capture_output=True, text=True, timeout=TIMEOUT_SECONDS,
+                            check=False)
+    if result.returncode != 0:
+        raise RuntimeError(f"{' '.join(command)} has failed: {result.stderr}")
+    return result.stdout
+
+
+def _address(machine):
+    return f"10.76.0.{machine}"
+
+
+def _endpoints(port):
+    return ",".join(f"{_address(machine)}:{port}" for machine in MACHINES)
+
+
+class _Machines:
+    """A running cluster with one topic. `cleanup` is an ExitStack that removes all of it."""
+
+    def __init__(self, programs_dir, cleanup):
+        self._programs = os.path.abspath(programs_dir)
+        self._cleanup = cleanup
+        self._directory = cleanup.enter_context(tempfile.TemporaryDirectory(prefix="dead-machine-"))
+        self._hub = os.path.basename(self._directory)
+        self._processes = {}
+        self._connect()
+        self._start_nodes()
+        self._wait_for_brokers()
+        self.ask("topic", "create", TOPIC, "--partitions", "6")
+
+    def _connect(self):
+        for namespace in [self._hub] + [self._namespace(machine) for machine in MACHINES]:
+            _run("ip", "netns", "add", namespace)
+            self._cleanup.callback(_run, "ip", "netns", "delete", namespace)
+            _run("ip", "-n", namespace, "link", "set", "lo", "up")
+        _run("ip", "-n", self._hub, "link", "add", "hub", "up", "type", "bridge")
+        _run("ip", "-n", self._hub, "address", "add", f"{_address(254)}/24", "dev", "hub")
+        for machine in MACHINES:
+            namespace = self._namespace(machine)
+            _run("ip", "-n", self._hub, "link", "add", f"port{machine}", "type", "veth", "peer",
+                 "name", "eth0", "netns", namespace)
+            _run("ip", "-n", self._hub, "link", "set", f"port{machine}", "master", "hub", "up")
+            _run("ip", "-n", namespace, "address", "add", f"{_address(machine)}/24", "dev", "eth0")
+            _run("ip", "-n", namespace, "link", "set", "eth0", "up")
+
+    def _start_nodes(self):
+        conclave = os.path.join(self._programs, "conclave")
+        cluster_id, *directory_ids = (_run(conclave, "storage", "random-id").strip()
+                                      for _ in range(len(MACHINES) + 1))
+        voters = ",".join(f"{machine}@{_address(machine)}:7300#{directory_id}"
+                          for machine, directory_id in zip(MACHINES, directory_ids))
+        for machine in MACHINES:
+            address = _address(machine)
+            roles = {
+                "controller": ([f"--initial-voters={voters}"],
+                               [f"node.id={machine}", f"listener={address}:7300"]),
+                "broker": ([], [f"broker.id={machine}", f"listener={address}:7400",
+                                f"kafka.listener={address}:9092",
+                                f"controllers={_endpoints(7300)}"]),
+            }
+            for role, (options, settings) in roles.items():
+                data = os.path.join(self._directory, f"{role}-{machine}")
+                _run(conclave, "storage", "format", f"--data-dir={data}", f"--role={role}",
+                     f"--node-id={machine}", f"--cluster-id={cluster_id}", *options)
+                settings += [f"data.dir={data}", "security.insecure=true"]
+                with open(f"{data}.log", "w", encoding="utf-8") as log:
+                    self._processes[role, machine] = self.start(
+                        [os.path.join(self._programs, f"conclave-{role}")] +
+                        [f"--set={setting}" for setting in settings], machine, stdout=log,
+                        stderr=log)
+
+    def _wait_for_brokers(self):
+        deadline = time.monotonic() + TIMEOUT_SECONDS
+        while sum(broker["state"] == "active"
+                  for broker in self.ask("broker", "list")["brokers"]) < len(MACHINES):
+            if time.monotonic() > deadline:
+                raise RuntimeError("the brokers have not become active")
+
+    def _namespace(self, machine):
+        return self._hub if machine is None else f"{self._hub}-{machine}"
+
+    def start(self, command, machine=None, **streams):
+        """Starts a process on a machine, or next to the clients. It ends with the cluster."""
+        process = subprocess.Popen(["ip", "netns", "exec", self._namespace(machine), *command],
+                                   text=True, **streams)
+        self._cleanup.enter_context(process)
+        self._cleanup.callback(process.kill)
+        return process
+
+    def command(self, *arguments):
+        return [os.path.join(self._programs, "conclave"), "--bootstrap", _endpoints(7400),
+                "--output", "json", *arguments]
+
+    def ask(self, *arguments):
+        return json.loads(_run("ip", "netns", "exec", self._hub, *self.command(*arguments)))
+
+    def partitions(self):
+        return self.ask("topic", "describe", TOPIC)["topics"][0]["partitions"]
+
+    def choose(self, has_active_controller):
+        """Returns the machine with the active controller, or one of the others."""
+        active = self.ask("quorum", "status")["leader_id"]
+        return random.choice([m for m in MACHINES if (m == active) == has_active_controller])
+
+    def set_link(self, machine, state):
+        _run("ip", "-n", self._hub, "link", "set", f"port{machine}", state)
+
+    def limit_link(self, machine):
+        """Limits both directions to 8 Mbit/s, with a queue of 300 ms."""
+        for namespace, device in ((self._hub, f"port{machine}"), (self._namespace(machine), "eth0")):
+            _run("tc", "-n", namespace, "qdisc", "add", "dev", device, "root", "tbf", "rate",
+                 "8mbit", "burst", "32k", "latency", "300ms")
+
+    def send_signal(self, machine, number):
+        for role in ("controller", "broker"):
+            self._processes[role, machine].send_signal(number)
+
+
+def _under_load(programs_dir, fault, record_size=100):
+    """Calls `fault` with a new cluster to which a producer sends 300 records a second.
+
+    Returns the result of `fault`, the gaps between acknowledgements, and the number of elections.
+    Raises an error unless every acknowledged record is in the log exactly once.
+    """
+    with contextlib.ExitStack() as cleanup:
+        machines = _Machines(programs_dir, cleanup)
+        producer = machines.start(
+            machines.command("bench", "failover", f"--topic={TOPIC}", "--rate=300",
+                             f"--record-size={record_size}", "--seconds=86400",
+                             "--threshold-ms=200"),
+            stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+        # The random part spreads the faults over the interval between two heartbeats.
+        time.sleep(WARM_UP_SECONDS + random.random())
+        epochs = sum(partition["leader_epoch"] for partition in machines.partitions())
+        result = fault(machines)
+        producer.send_signal(signal.SIGINT)
+        output, errors = producer.communicate(timeout=TIMEOUT_SECONDS)
+        report = json.loads(output) if output else {}
+        if not report.get("verified"):
+            raise RuntimeError(f"the producer has not verified its records: {output} {errors}")
+        elections = sum(partition["leader_epoch"] for partition in machines.partitions()) - epochs
+        return result, report["gaps"], elections
+
+
+def _outage_seconds(programs_dir, has_active_controller, kills):
+    """Returns the time from the death of a machine until all partitions acknowledge again."""
+
+    def fault(machines):
+        machine = machines.choose(has_active_controller)
+        if kills:
+            machines.send_signal(machine, signal.SIGKILL)
+        else:
+            machines.set_link(machine, "down")
+        died_at = time.time()
+        time.sleep(OUTAGE_SECONDS)
+        machines.set_link(machine, "up")
+        return died_at
+
+    died_at, gaps, _ = _under_load(programs_dir, fault)
+    # The producer sends to each partition every 20 ms, so the gaps of the fault begin around it.
+    ends = [(gap["begin_unix_ms"] + gap["ms"]) / 1000 for gap in gaps
+            if gap["begin_unix_ms"] / 1000 < died_at + OUTAGE_SECONDS / 2]
+    if not ends or max(ends) < died_at:
+        raise RuntimeError(f"the producer has not noticed the fault at {died_at}: {gaps}")
+    return round(max(ends) - died_at, 3)
+
+
+def _outages(programs_dir, repeats, has_active_controller, kills=False):
+    seconds = [_outage_seconds(programs_dir, has_active_controller, kills) for _ in range(repeats)]
+    return {"median_seconds": round(statistics.median(seconds), 3), "seconds": sorted(seconds)}
+
+
+def _false_elections(programs_dir, fault, **load):
+    _, gaps, elections = _under_load(programs_dir, fault, **load)
+    return {"elections": elections, "longest_gap_ms": max((gap["ms"] for gap in gaps), default=0)}
+
+
+def _pause(machines, repeats):
+    for repeat in range(repeats):
+        machine = machines.choose(has_active_controller=repeat % 2 == 1)
+        machines.send_signal(machine, signal.SIGSTOP)
+        time.sleep(1)
+        machines.send_signal(machine, signal.SIGCONT)
+        time.sleep(2 + random.random())
+
+
+def _slow_down_link(machines):
+    machines.limit_link(machines.choose(has_active_controller=False))
+    time.sleep(SLOW_LINK_SECONDS)
+
+
+def _overload(machines, seconds):
+    burners = [machines.start([sys.executable, "-c", "while True: pass"])
+               for _ in range(8 * len(os.sched_getaffinity(0)))]
+    time.sleep(seconds)
+    for burner in burners:
+        burner.kill()
+
+
+def measure(programs_dir, repeats, overload_seconds=600, only=None):
+    """Returns the results of all cases by name, or of those in `only`.
+
+    `programs_dir` contains conclave, conclave-broker and conclave-controller. A case with a dead
+    machine has `median_seconds` and `seconds`. The other cases have `elections`, which must be 0,
+    and `longest_gap_ms`, which is 0 if no gap has reached 200 ms.
+    """
+    cases = {
+        "link_down": lambda: _outages(programs_dir, repeats, False),
+        "link_down_with_active_controller": lambda: _outages(programs_dir, repeats, True),
+        "killed_with_active_controller": lambda: _outages(programs_dir, repeats, True, kills=True),
+        "pauses": lambda: _false_elections(programs_dir, lambda m: _pause(m, repeats)),
+        # These records need about one and a half times the bandwidth of the link.
+        "slow_link": lambda: _false_elections(programs_dir, _slow_down_link, record_size=5000),
+        "overload": lambda: _false_elections(programs_dir,
+                                             lambda m: _overload(m, overload_seconds)),
+    }
+    return {name: cases[name]() for name in only or cases}
+
+
+if __name__ == "__main__":
+    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
+    parser.add_argument("programs_dir", help="Directory with the three programs of Conclave")
+    parser.add_argument("--repeats", type=int, default=10, help="Faults in each case (default: 10)")
+    parser.add_argument("--overload-seconds", type=int, default=600,
+                        help="How long all cores are overloaded (default: 600)")
+    parser.add_argument("--only", action="append", help="Run only this case (repeatable)")
+    print(json.dumps(measure(**vars(parser.parse_args())), indent=2))
