@@ -2,6 +2,7 @@
 
 #include <glog/logging.h>
 
+#include <algorithm>
 #include <cstdint>
 
 #include "absl/strings/str_cat.h"
@@ -24,13 +25,28 @@ void LeadershipLease::Renew(MonotonicTime at, Duration session_timeout) {
   Check();
 }
 
+void LeadershipLease::SetContact(const ContactLease& contact) {
+  executor_.CheckCurrent();
+  contact_ = contact;
+  Check();
+}
+
+bool LeadershipLease::IsConfirmed(const replication::LeaderReplica& leader) const {
+  const MonotonicTime now = Now();
+  // No confirmation is recent enough without contact, so only a leader that needs none remains.
+  const MonotonicTime since = now < contact_.ends_at() ? now - timeout_ : MonotonicTime::Never();
+  return IsConfirmedSince(since) || leader.WasFollowedSince(since);
+}
+
 bool LeadershipLease::Holds(const Replica& leader) const {
-  const MonotonicTime since = Now() - timeout_;
-  return !unconfirmed_.contains(leader.id()) &&
-         (IsConfirmedSince(since) || leader.leader()->WasFollowedSince(since));
+  return !unconfirmed_.contains(leader.id()) && IsConfirmed(*leader.leader());
 }
 
 std::string LeadershipLease::Explanation() const {
+  if (!HasContact()) {
+    return "neither the active controller nor another broker confirms that it still hears from "
+           "this broker. It may be cut off from the cluster; ask another broker";
+  }
   return absl::StrCat(
       "neither the active controller nor all other replicas have confirmed for ",
       timeout_.milliseconds(),
@@ -45,7 +61,7 @@ std::set<PartitionId> LeadershipLease::AskFollowers() {
     replication::LeaderReplica* leader = replica.leader();
     if (leader == nullptr) return;
     if (leader->RenewFollowing(now - timeout_ / kRenewalsPerTimeout, now)) pending_.Add(replica);
-    if (IsConfirmedSince(now - timeout_) || leader->WasFollowedSince(now - timeout_)) return;
+    if (IsConfirmed(*leader)) return;
     unconfirmed.insert(replica.id());
     if (unconfirmed_.contains(replica.id())) return;
     replica.EndWaitingRequests(Explanation());
@@ -57,11 +73,12 @@ std::set<PartitionId> LeadershipLease::AskFollowers() {
 void LeadershipLease::Check() {
   executor_.CheckCurrent();
   const Duration renewal = timeout_ / kRenewalsPerTimeout;
-  const bool is_recent = confirmed_at_ && Now() < *confirmed_at_ + renewal;
+  const bool has_contact = HasContact();
+  const bool is_recent = has_contact && confirmed_at_ && Now() < *confirmed_at_ + renewal;
+  MonotonicTime next = is_recent ? *confirmed_at_ + renewal : Now() + timeout_ / kChecksPerTimeout;
+  if (has_contact) next = std::min(next, contact_.ends_at());
   executor_.Cancel(timer_);
-  timer_ =
-      executor_.PostAt(is_recent ? *confirmed_at_ + renewal : Now() + timeout_ / kChecksPerTimeout,
-                       [this] { Check(); });
+  timer_ = executor_.PostAt(next, [this] { Check(); });
   std::set<PartitionId> unconfirmed = is_recent ? std::set<PartitionId>() : AskFollowers();
   if (unconfirmed == unconfirmed_) return;
   if (unconfirmed.size() > unconfirmed_.size()) {

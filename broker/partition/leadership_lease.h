@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "broker/partition/contact_lease.h"
 #include "broker/partition/replica/partition_states.h"
 #include "broker/partition/replica/pending_replicas.h"
 #include "broker/partition/replica/replica.h"
@@ -22,6 +23,9 @@ namespace conclave::broker {
 // - The active controller has confirmed that the broker's metadata is up to date.
 // - All other electable replicas of the partition have confirmed that they follow this leader. They
 //   are asked only while the controller does not answer.
+//
+// The broker also needs a ContactLease, which ends earlier if no other node hears from the broker.
+// A partition without another electable replica needs neither.
 //
 // A leader without a confirmation keeps its role, so that it can continue after the next one.
 //
@@ -40,6 +44,8 @@ class LeadershipLease {
   void Start() { Check(); }
   // Reports that the metadata, which has been applied to the partitions, was up to date at `at`.
   void Renew(MonotonicTime at, Duration session_timeout);
+  // Replaces the contact lease. The first one never ends.
+  void SetContact(const ContactLease& contact);
 
   // Returns true if the active controller has confirmed the metadata within the session timeout.
   bool IsMetadataCurrent() const { return IsConfirmedSince(Now() - timeout_); }
@@ -57,6 +63,8 @@ class LeadershipLease {
   bool IsConfirmedSince(MonotonicTime since) const {
     return confirmed_at_ && *confirmed_at_ >= since;
   }
+  bool HasContact() const { return Now() < contact_.ends_at(); }
+  bool IsConfirmed(const replication::LeaderReplica& leader) const;
   void Check();
   // Starts the leadership checks that are due, and returns the partitions without a confirmation.
   std::set<PartitionId> AskFollowers();
@@ -68,6 +76,7 @@ class LeadershipLease {
   // The default of `broker.session.timeout.ms`, until the controller has reported its value.
   Duration timeout_ = Duration::Seconds(6);
   std::optional<MonotonicTime> confirmed_at_;
+  ContactLease contact_;
   std::set<PartitionId> unconfirmed_;
   TimerId timer_;
 };

@@ -67,6 +67,20 @@ TEST_F(LeadershipLeaseTest, WithoutAConfirmationWaitingRequestsEnd) {
   EXPECT_EQ(changes_, 2);
 }
 
+TEST_F(LeadershipLeaseTest, EndsWithTheContactLeaseAlthoughItIsConfirmed) {
+  ContactLease contact(Now() + Duration::Milliseconds(300));
+  lease_.SetContact(contact);
+  contact.Extend(Now() + Duration::Milliseconds(600), Now());
+  world_.RunFor(Duration::Milliseconds(599));
+  EXPECT_TRUE(lease_.Holds(replica_));
+  world_.RunFor(Duration::Milliseconds(2));
+  EXPECT_TRUE(lease_.unconfirmed().contains(replica_.id()));
+  lease_.Renew(Now(), kTimeout);
+  EXPECT_FALSE(lease_.Holds(replica_));
+  lease_.SetContact(ContactLease(Now() + kTimeout));
+  EXPECT_TRUE(lease_.Holds(replica_));
+}
+
 TEST_F(LeadershipLeaseTest, ALateAnswerOfAFollowerConfirmsOnlyTheTimeOfTheQuestion) {
   world_.RunFor(kTimeout * 3);
   AnswerAsFollower();

@@ -159,6 +159,7 @@ class ReplicaSet {
     follower.NoteReader();
     receiver_.NoteReader();
   }
+  const ReplicationReceiver& receiver() const { return receiver_; }
   // See ReplicationReceiver::UnreachableLeaders().
   std::map<BrokerId, absl::Status> UnreachableLeaders() const {
     return receiver_.UnreachableLeaders();

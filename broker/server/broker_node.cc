@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "broker/server/broker_description.h"
+#include "broker/server/contact/traffic_survey.h"
 #include "broker/server/handover.h"
 #include "broker/server/services/cluster_metadata.h"
 #include "broker/server/services/metadata_permissions.h"
@@ -126,6 +127,8 @@ BrokerNode::BrokerNode(const BrokerConfig& config, ClusterId cluster_id, Environ
           [this] { return image_has_registration_ ? session_->epoch() : std::nullopt; },
           *own_requests_, executor_),
       unreachable_(std::bind_front(&BrokerNode::Probe, this)),
+      contact_service_(config.broker_id, metadata_.image(), ContactEvents(), environment_.transport,
+                       executor_),
       auto_creator_(config.default_partitions, [this](v1::CreateTopicsRequest request,
                                                       const RequestContext& caller,
                                                       TopicAutoCreator::Done done) {
@@ -170,6 +173,16 @@ ShardSet::Events BrokerNode::ShardEvents() {
           .on_fatal = [this](const absl::Status& why) { Fail(why); }};
 }
 
+ContactService::Events BrokerNode::ContactEvents() {
+  return {.on_lease =
+              [this](const ContactLease& lease) {
+                shards_.PostToAll(
+                    [lease](ReplicaSet& replicas) { replicas.lease().SetContact(lease); });
+              },
+          .measure = std::bind_front(MeasureTraffic, std::ref(shards_)),
+          .on_confirmed = [this] { session_->SendHeartbeat(); }};
+}
+
 BrokerNode::~BrokerNode() = default;
 
 void BrokerNode::AddMethods(MethodTable& table) {
@@ -188,6 +201,13 @@ void BrokerNode::AddMethods(MethodTable& table) {
                                 [respond](v1::PrepareHandoverResponse response) mutable {
                                   respond(std::move(response));
                                 });
+              });
+  table.Unary(replication_methods::kRenewContact, executor_,
+              [this](const v1::RenewContactRequest& request, const RequestContext&,
+                     Responder<v1::RenewContactResponse> respond) {
+                if (absl::Status ours = CheckCluster(request.cluster_id()); !ours.ok())
+                  return respond(ours);
+                respond(contact_service_.Renew(request));
               });
   table.Unary(metadata_methods::kGetMetadata, executor_,
               [this](const v1::GetMetadataRequest& request, const RequestContext& caller,
@@ -218,7 +238,11 @@ void BrokerNode::Start(const std::string& endpoint,
       ControllerSession::Events{
           .metadata_index = [this] { return image().position().index; },
           .add_directories = std::bind_front(&ShardSet::DescribeAtStart, &shards_),
-          .add_reports = std::bind_front(&ShardSet::AddReports, &shards_),
+          .add_reports =
+              [this](v1::BrokerHeartbeat& heartbeat) {
+                shards_.AddReports(heartbeat);
+                contact_service_.AddReports(heartbeat);
+              },
           .on_registered = [this](BrokerEpoch) { OnRegistered(); },
           .on_reply = [this](const v1::BrokerHeartbeatReply& reply) { OnHeartbeatReply(reply); },
           .on_refused = std::bind_front(&BrokerNode::OnRefused, this),
@@ -414,6 +438,7 @@ void BrokerNode::OnMetadata(const MetadataDelta& delta) {
   if (has_caught_up_) gate_->policy().Publish(image().security());
   if (has_caught_up_ || IsRegisteredInImage()) FollowSettings();
   shards_.OnMetadata(delta);
+  contact_service_.OnMetadata();
   RenewLease();
   UpdateBrokerEpoch();
   // The reply makes the broker ready. It must not lead for a heartbeat interval and deny that.
@@ -479,7 +504,10 @@ void BrokerNode::OnHeartbeatReply(const v1::BrokerHeartbeatReply& reply) {
   session_timeout_ =
       Duration::Milliseconds(std::max(reply.session_timeout_ms(), kMinSessionTimeoutMs));
   confirmations_.Add(session_->answered_heartbeat_sent_at(), LogIndex(reply.commit_index()));
+  contact_service_.OnReply(reply, session_->answered_heartbeat_sent_at());
   RenewLease();
+  // The machine of a silent broker may also have the controller that this broker watches.
+  if (!reply.suspicions().empty()) metadata_.SwitchTo(session_->endpoint());
   if (reply.may_stop() && shutdown_done_) std::exchange(shutdown_done_, nullptr)();
 }
 

@@ -10,8 +10,9 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/listener/advertised_addresses.h"
+#include "broker/server/contact/contact_service.h"
+#include "broker/server/contact/metadata_confirmations.h"
 #include "broker/server/controller_session.h"
-#include "broker/server/metadata_confirmations.h"
 #include "broker/server/metadata_follower.h"
 #include "broker/server/metrics/broker_metrics.h"
 #include "broker/server/services/cluster_metadata.h"
@@ -115,6 +116,7 @@ class BrokerNode {
                                                    std::function<std::string()> history) const;
   Shard::Context ShardContext() const;
   ShardSet::Events ShardEvents();
+  ContactService::Events ContactEvents();
   v1::RegisterBrokerRequest Registration(const std::string& endpoint,
                                          const std::vector<v1::BrokerListener>& listeners);
   void OnRegistered();
@@ -159,6 +161,7 @@ class BrokerNode {
   ShardSet shards_;
   ProducerIds producer_ids_;
   UnreachableBrokers unreachable_;
+  ContactService contact_service_;
   AdvertisedAddresses addresses_;
   TopicAutoCreator auto_creator_;
   std::unique_ptr<ControllerSession> session_;

@@ -77,6 +77,8 @@ class ControllerSession : private SessionStream::Handler {
   // Returns when the broker sent the heartbeat that the last reply has answered. The reply itself
   // may have waited for long, for example while the process was paused.
   MonotonicTime answered_heartbeat_sent_at() const { return answered_sent_at_; }
+  // Returns the controller to which the broker is connected, or tries to connect.
+  const std::string& endpoint() const { return endpoint_; }
 
  private:
   void Register();
@@ -102,7 +104,6 @@ class ControllerSession : private SessionStream::Handler {
   bool was_registered_ = false;
   // While this is true, further failures are not logged, so that they do not hide the reason.
   bool has_other_history_ = false;
-  // The controller to which the broker is connected, or tries to connect.
   std::string endpoint_;
   // True if the controller has answered a heartbeat on the current stream.
   bool stream_accepted_ = false;

@@ -36,6 +36,14 @@ void MetadataFollower::SetActiveCommitIndex(LogIndex index) {
   UpdateBehindTimer();
 }
 
+void MetadataFollower::SwitchTo(const std::string& endpoint) {
+  executor_.CheckCurrent();
+  if (!watch_.is_open() || watch_.endpoint() == endpoint) return;
+  v1::NodeHint hint;
+  hint.set_endpoint(endpoint);
+  LeaveController(MakeError(v1::NOT_CONTROLLER, "this controller may be on a dead machine", hint));
+}
+
 void MetadataFollower::OnMayOpen() {
   watch_.Open(controllers_.current());
   v1::WatchMetadataRequest request;

@@ -142,6 +142,15 @@ TEST_F(MetadataFollowerTest, LeavesAControllerThatStaysBehindTheActiveOne) {
   EXPECT_EQ(c2_.watch.opened, 1);
 }
 
+TEST_F(MetadataFollowerTest, SwitchesToAControllerUnlessItWatchesItAlready) {
+  for (int i = 0; i < 2; ++i) {
+    follower_->SwitchTo(c2_.endpoint);
+    Run(Duration::Milliseconds(50));
+  }
+  EXPECT_EQ(c1_.watch.opened, 1);
+  EXPECT_EQ(c2_.watch.opened, 1);
+}
+
 TEST_F(MetadataFollowerTest, ReportsMetadataThatContradictsTheImage) {
   c1_.watch.Send(Committed(1, BatchOf().Cluster(kCluster)));
   c1_.watch.Send(Committed(2, BatchOf().RemoveTopic(TopicNumber(1))));

@@ -3,6 +3,7 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -38,9 +39,14 @@ void ControllerCore::SetTimes(const Options& options, MonotonicTime now) {
   session_timeout_ = options.broker_session_timeout;
   sessions_.SetTimes(session_timeout_, options.broker_session_grace);
   lag_.SetLimit(session_timeout_);
+  UpdateSilenceLimit();
   reports_.SetPowerLossWait(options.power_loss_election_wait);
   if (balance_.SetInterval(options.leader_balance_interval) && active_)
     balance_.Begin(speculative_, now);
+}
+
+void ControllerCore::UpdateSilenceLimit() {
+  silent_.SetLimit(SilenceLimit(session_timeout_, committed_.feature_level()));
 }
 
 absl::Status ControllerCore::CheckActive() const {
@@ -67,7 +73,9 @@ absl::Status ControllerCore::Committed(MetadataPosition position, const v1::Meta
     CHECK_LE(position.index, speculative_.position().index)
         << "a committed batch was not appended by this active controller";
   }
-  return committed_.Apply(position, batch, delta);
+  RETURN_IF_ERROR(committed_.Apply(position, batch, delta));
+  UpdateSilenceLimit();
+  return absl::OkStatus();
 }
 
 // --- Leadership
@@ -77,8 +85,15 @@ Batches ControllerCore::Activate(Term term, Now now) {
   active_ = true;
   term_ = term;
   speculative_ = committed_;
+  silent_.Reset(term);
+  UpdateSilenceLimit();
   for (const auto& [id, broker] : speculative_.brokers()) {
-    if (!broker.fenced) sessions_.BeginAfterChangeOfController(id, broker.epoch, now.time);
+    if (broker.fenced) {
+      silent_.AssumeRemovalAt(committed_.position().index);
+    } else {
+      sessions_.BeginAfterChangeOfController(id, broker.epoch, now.time);
+      silent_.Add(id, now.time);
+    }
   }
   balance_.Begin(speculative_, now.time);
   is_offsets_growth_due_ = true;
@@ -109,6 +124,11 @@ void ControllerCore::Appended(MetadataPosition position, const v1::MetadataBatch
   CHECK(status.ok()) << "the records of this controller contradict its metadata: " << status;
   for (BrokerId id : delta.brokers) {
     const Broker* broker = speculative_.FindBroker(id);
+    if (broker == nullptr || broker->fenced) {
+      silent_.Remove(id, position.index);
+    } else {
+      silent_.Add(id, now);
+    }
     if (broker == nullptr) {
       sessions_.Forget(id);
       other_histories_.erase(id);
@@ -188,7 +208,7 @@ void ControllerCore::StreamBroken(BrokerId broker, BrokerEpoch epoch, Now now) {
 }
 
 absl::StatusOr<Change<v1::BrokerHeartbeatReply>> ControllerCore::Heartbeat(
-    const v1::BrokerHeartbeat& heartbeat, Now now) {
+    const v1::BrokerHeartbeat& heartbeat, Now now, Duration quorum_silence) {
   RETURN_IF_ERROR(CheckActive());
   RETURN_IF_ERROR(CheckClusterId(speculative_, heartbeat.cluster_id()));
   const BrokerId id(heartbeat.broker_id());
@@ -196,6 +216,7 @@ absl::StatusOr<Change<v1::BrokerHeartbeatReply>> ControllerCore::Heartbeat(
                    FindIncarnation(speculative_, id, BrokerEpoch(heartbeat.broker_epoch())));
   const Broker& broker = *found;
   sessions_.OnHeartbeat(id, broker.epoch, now.time);
+  silent_.OnHeartbeat(heartbeat, now.time);
   const bool reports = reports_.Update(speculative_, id, heartbeat, now.time);
   const LogIndex at(heartbeat.metadata_index());
   const LogIndex commit_index = committed_.position().index;
@@ -224,6 +245,7 @@ absl::StatusOr<Change<v1::BrokerHeartbeatReply>> ControllerCore::Heartbeat(
   change.response.set_commit_index(commit_index.value());
   change.response.set_term(term_.value());
   change.response.set_session_timeout_ms(session_timeout_.milliseconds());
+  silent_.FillReply(id, quorum_silence, now.time, change.response);
   if (visible == nullptr || visible->epoch != broker.epoch || visible->fenced) {
     change.response.set_fenced(true);
     if (why_fenced.empty())
@@ -337,9 +359,20 @@ bool ControllerCore::MayStop(const Broker& broker) const {
   return committed_.PartitionsLedBy(broker.id) == speculative_.PartitionsLedBy(broker.id);
 }
 
+void ControllerCore::EndSilentSession(MonotonicTime now, std::vector<Sessions::Ended>& ended) {
+  const std::optional<BrokerId> dead = silent_.TakeDead(now);
+  if (!dead || !sessions_.IsLive(*dead)) return;
+  sessions_.End(*dead);
+  silent_fencings_ = {silent_fencings_.count + 1, *dead};
+  ended.push_back({*dead, speculative_.FindBroker(*dead)->epoch, now,
+                   absl::StrCat("it sent no heartbeat for ", silent_.limit().milliseconds(),
+                                " ms, and no other broker heard from it either")});
+}
+
 Batches ControllerCore::Tick(Now now) {
   if (!active_) return {};
   std::vector<Sessions::Ended> ended = sessions_.Expire(now.time);
+  EndSilentSession(now.time, ended);
   for (const Sessions::Ended& e : ended) {
     fenced_reasons_[e.broker] = e.why;
     waiting_reasons_.erase(e.broker);
@@ -375,7 +408,7 @@ std::map<BrokerId, std::string> ControllerCore::FencedReasons() const {
 
 MonotonicTime ControllerCore::NextDeadline() const {
   if (!active_) return MonotonicTime::Never();
-  return std::min(sessions_.NextDeadline(), balance_.NextDeadline());
+  return std::min({sessions_.NextDeadline(), silent_.NextDeadline(), balance_.NextDeadline()});
 }
 
 // --- Partitions and topics

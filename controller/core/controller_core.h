@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_CONTROLLER_CORE_CONTROLLER_CORE_H_
 #define CONCLAVE_CONTROLLER_CORE_CONTROLLER_CORE_H_
 
+#include <cstdint>
 #include <map>
 #include <string>
 
@@ -18,6 +19,7 @@
 #include "controller/core/base/replica_reports.h"
 #include "controller/core/brokers/metadata_lag.h"
 #include "controller/core/brokers/sessions.h"
+#include "controller/core/brokers/silent_brokers.h"
 #include "controller/core/leadership/leader_balance.h"
 #include "controller/core/leadership/leadership_plan.h"
 #include "controller/core/topics/topic_creation.h"
@@ -111,10 +113,10 @@ class ControllerCore {
   // - add replicas to __consumer_offsets after a broker has become active
   //
   // The reply contains committed state only. Its commit_index is the index of the last committed
-  // batch.
+  // batch. `quorum_silence` is the time since a majority of the voters was last heard from.
   absl::StatusOr<Change<v1::BrokerHeartbeatReply>> Heartbeat(const v1::BrokerHeartbeat& heartbeat,
-                                                             Now now);
-  // Fences brokers whose sessions have expired.
+                                                             Now now, Duration quorum_silence = {});
+  // Fences brokers whose sessions have expired, or that no node hears from; see SilentBrokers.
   Batches Tick(Now now);
   // Returns the partitions that should return to their preferred leaders now, each only once in an
   // interval. Call it after the batches of Tick() were appended.
@@ -131,6 +133,12 @@ class ControllerCore {
   // Returns why each fenced broker is fenced, as text for operators. Brokers that have not
   // contacted this controller are missing.
   std::map<BrokerId, std::string> FencedReasons() const;
+  // How often this process has fenced a broker that no node heard from, and the last such broker.
+  struct SilentFencings {
+    uint64_t count = 0;
+    BrokerId last = kNoBroker;
+  };
+  const SilentFencings& silent_fencings() const { return silent_fencings_; }
 
   // --- Partitions and topics. Other headers of this folder describe these functions under the same
   // names, for example AlterPartition() in isr_changes.h.
@@ -161,6 +169,9 @@ class ControllerCore {
   // `is_behind`, this is also the reason to fence an unfenced broker.
   std::string ReasonToStayFenced(const Broker& broker, const v1::BrokerHeartbeat& heartbeat,
                                  bool is_behind) const;
+  // Ends the session of a broker that no node hears from, and adds it to `ended`.
+  void EndSilentSession(MonotonicTime now, std::vector<Sessions::Ended>& ended);
+  void UpdateSilenceLimit();
   Batches Fence(const std::vector<Sessions::Ended>& ended, Now now) const;
   // Unfences the broker and acts on the reports about its replicas.
   Batches Unfence(const Broker& broker, Now now) const;
@@ -175,12 +186,14 @@ class ControllerCore {
   const FeatureLevel initial_level_;
   Random random_;
   MetadataImage committed_;
+  SilentFencings silent_fencings_;
 
   bool active_ = false;
   // The following members are used only while the core is active.
   Term term_;
   MetadataImage speculative_;
   Sessions sessions_;
+  SilentBrokers silent_;
   LeaderBalance balance_;
   MetadataLag lag_;
   ReplicaReports reports_;

@@ -17,6 +17,9 @@ constexpr Metric kActive{
     "1 if this is the active controller. The sum over all controllers must be 1."};
 constexpr Metric kBrokers{"conclave_brokers", MetricType::kGauge,
                           "The number of brokers by state: active, fenced or stopping."};
+constexpr Metric kSilentFencings{"conclave_silent_brokers_fenced_total", MetricType::kCounter,
+                                 "How often this controller has fenced a broker before its session "
+                                 "timeout, because no node heard from it."};
 constexpr Metric kFeatureLevel{"conclave_feature_level", MetricType::kGauge,
                                "The feature level of the cluster."};
 constexpr Metric kMissingBrokers{
@@ -74,12 +77,11 @@ constexpr Metric kBalanceBlocked{"conclave_balance_blocked_partitions", MetricTy
                                  "The number of partitions that should move but cannot, by goal."};
 
 constexpr const Metric* kAll[] = {
-    &kActive,           &kBrokers,       &kTopics,           &kPartitions,
-    &kDeletedTopics,    &kOffline,       &kUnderMinimum,     &kAtMinimum,
-    &kUnderReplicated,  &kElections,     &kLogEntries,       &kSnapshotIndex,
-    &kSnapshotFailures, &kFull,          &kFeatureLevel,     &kMoving,
-    &kRackRule,         &kBalancePaused, &kBalanceRemaining, &kBalanceWaiting,
-    &kBalanceBlocked,   &kMissingBrokers};
+    &kActive,         &kBrokers,        &kSilentFencings, &kTopics,           &kPartitions,
+    &kDeletedTopics,  &kOffline,        &kUnderMinimum,   &kAtMinimum,        &kUnderReplicated,
+    &kElections,      &kLogEntries,     &kSnapshotIndex,  &kSnapshotFailures, &kFull,
+    &kFeatureLevel,   &kMoving,         &kRackRule,       &kBalancePaused,    &kBalanceRemaining,
+    &kBalanceWaiting, &kBalanceBlocked, &kMissingBrokers};
 
 void AddBrokers(const MetadataImage& image, MetricSamples& samples) {
   std::map<std::string, double> states{{"active", 0}, {"fenced", 0}, {"stopping", 0}};
@@ -172,6 +174,10 @@ void AddLogMetrics(uint64_t entries, LogIndex snapshot_index, uint64_t snapshot_
   samples.Add(kLogEntries, static_cast<double>(entries));
   samples.Add(kSnapshotIndex, static_cast<double>(snapshot_index.value()));
   samples.Add(kSnapshotFailures, static_cast<double>(snapshot_failures));
+}
+
+void AddSilentFencings(uint64_t count, MetricSamples& samples) {
+  samples.Add(kSilentFencings, static_cast<double>(count));
 }
 
 void AddFullDisk(bool is_full, MetricSamples& samples) { samples.Add(kFull, is_full ? 1 : 0); }

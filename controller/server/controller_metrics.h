@@ -40,6 +40,9 @@ void AddBalanceMetrics(const MetadataImage& image, const v1::GetBalanceResponse&
 void AddLogMetrics(uint64_t entries, LogIndex snapshot_index, uint64_t snapshot_failures,
                    MetricSamples& samples);
 
+// Adds how often this controller has fenced a broker that no node heard from.
+void AddSilentFencings(uint64_t count, MetricSamples& samples);
+
 // Adds the result of DiskMonitor::IsFull().
 void AddFullDisk(bool is_full, MetricSamples& samples);
 

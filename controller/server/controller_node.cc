@@ -276,6 +276,7 @@ void ControllerNode::AddMetrics(MetricSamples& samples) const {
   AddLogMetrics(log.last_index() + 1 - log.first_index(), raft_->core().snapshot_index(),
                 raft_->snapshot_failures(), samples);
   if (disk_.free_bytes()) AddFreeDiskSpace(*disk_.free_bytes(), samples);
+  AddSilentFencings(core_.silent_fencings().count, samples);
   AddFullDisk(disk_.IsFull(), samples);
 }
 

@@ -83,6 +83,7 @@ class ControllerNode : private raft::RaftListener {
   bool IsActive() const { return core_.active(); }
   Term term() const { return raft_->core().term(); }
   const MetadataImage& committed() const { return core_.committed(); }
+  const ControllerCore::SilentFencings& silent_fencings() const { return core_.silent_fencings(); }
   const raft::RaftNode& raft_node() const { return *raft_; }
   void AddMetrics(MetricSamples& samples) const;
   // Returns the reason why this controller cannot take part in the quorum; empty if it can.

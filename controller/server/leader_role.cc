@@ -276,7 +276,9 @@ absl::Status LeaderRole::OpenSession(const v1::BrokerHeartbeat& first) {
 absl::StatusOr<v1::BrokerHeartbeatReply> LeaderRole::Heartbeat(
     const v1::BrokerHeartbeat& heartbeat) {
   RETURN_IF_ERROR(CheckHistory(heartbeat));
-  auto change = core_.Heartbeat(heartbeat, Now());
+  if (!core_.active() || raft_.core().role() != raft::Role::kLeader) return NotController();
+  const controller::Now now = Now();
+  auto change = core_.Heartbeat(heartbeat, now, now.time - raft_.core().MajorityContact());
   if (!change.ok()) return WithLeader(change.status());
   if (!Append(change->batches)) return NotController();
   ArmCoreTimer();

@@ -152,11 +152,15 @@ void RaftCore::LeaderTick() {
 // Returns the time at which this leader has to resign unless more voters answer: one election
 // timeout after a majority of the voters was last heard from.
 MonotonicTime RaftCore::QuorumDeadline() const {
+  return MajorityContact() + config_.election_timeout_max;
+}
+
+MonotonicTime RaftCore::MajorityContact() const {
   std::vector<MonotonicTime> contacts;
   for (const VoterSet::Member& member : log_.voters().members()) {
     contacts.push_back(member.key == config_.self ? now_ : Peer(member.key).last_contact());
   }
-  return ReachedByMajority(std::move(contacts)) + config_.election_timeout_max;
+  return ReachedByMajority(std::move(contacts));
 }
 
 absl::StatusOr<LogPosition> RaftCore::Propose(std::string data, MonotonicTime now) {

@@ -135,6 +135,8 @@ class RaftCore {
   ProposalOutcome OutcomeOf(LogPosition proposal) const;
   // Copies the complete state, for reports. The accessors above are cheaper.
   Status GetStatus() const;
+  // Returns when a majority of the voters was last heard from. This replica must be the leader.
+  MonotonicTime MajorityContact() const;
   const Counters& counters() const { return counters_; }
 
  private:

@@ -118,6 +118,8 @@ class ReplicationReceiver::LeaderStream : private Stream::Handler {
   // The reason why the last stream ended; OK if the leader has sent something since, or if this
   // broker follows no partition of the leader.
   absl::Status failure() const { return followed_.empty() ? absl::OkStatus() : failure_; }
+  uint64_t messages() const { return messages_; }
+  uint64_t ReceivedBytes() const { return stream_.is_open() ? stream_.ReceivedFromServer() : 0; }
 
  private:
   // Stores what the next message to the leader will contain for a partition: its position, an
@@ -186,6 +188,7 @@ class ReplicationReceiver::LeaderStream : private Stream::Handler {
 
   void OnMessage(LeaderMessage message) override {
     failure_ = absl::OkStatus();
+    ++messages_;
     for (int i = 0; i < message.message.partitions_size(); ++i) {
       Receive(message.message.partitions(i), std::move(message.payloads[static_cast<size_t>(i)]));
     }
@@ -306,6 +309,7 @@ class ReplicationReceiver::LeaderStream : private Stream::Handler {
   FollowerAppends appends_;
   Stream stream_;
   absl::Status failure_;
+  uint64_t messages_ = 0;
   MonotonicTime last_sent_;
   PartitionTable<Followed> followed_;
   // The partitions for the next message. They may include partitions that are no longer followed,
@@ -397,6 +401,22 @@ std::map<BrokerId, absl::Status> ReplicationReceiver::UnreachableLeaders() const
       unreachable[key.leader] = failure;
   }
   return unreachable;
+}
+
+uint64_t ReplicationReceiver::MessagesFrom(BrokerId leader) const {
+  uint64_t messages = 0;
+  for (const auto& [key, stream] : streams_) {
+    if (key.leader == leader) messages += stream->messages();
+  }
+  return messages;
+}
+
+uint64_t ReplicationReceiver::BytesFrom(BrokerId leader) const {
+  for (const auto& [key, stream] : streams_) {
+    if (key.leader != leader) continue;
+    if (const uint64_t bytes = stream->ReceivedBytes(); bytes > 0) return bytes;
+  }
+  return 0;
 }
 
 }  // namespace conclave::broker

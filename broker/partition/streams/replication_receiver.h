@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_BROKER_PARTITION_STREAMS_REPLICATION_RECEIVER_H_
 #define CONCLAVE_BROKER_PARTITION_STREAMS_REPLICATION_RECEIVER_H_
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -74,6 +75,11 @@ class ReplicationReceiver {
   // Returns the leaders that this broker follows but cannot reach, with the error of the last
   // attempt.
   std::map<BrokerId, absl::Status> UnreachableLeaders() const;
+  // Returns how many messages have arrived from a leader.
+  uint64_t MessagesFrom(BrokerId leader) const;
+  // Returns ClientStream::ReceivedFromServer() of a stream to a leader, which is the same for all
+  // shards; 0 if no stream is open.
+  uint64_t BytesFrom(BrokerId leader) const;
 
  private:
   class LeaderStream;

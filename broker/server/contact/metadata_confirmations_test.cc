@@ -1,4 +1,4 @@
-#include "broker/server/metadata_confirmations.h"
+#include "broker/server/contact/metadata_confirmations.h"
 
 #include <gtest/gtest.h>
 

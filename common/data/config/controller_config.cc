@@ -67,7 +67,8 @@ const SettingsSchema& ControllerSettings() {
             Live(kControllers,
                  MillisecondsSetting("broker.session.timeout.ms", 6000, 100, 3600000,
                                      "The controller fences a broker from which it has received no "
-                                     "heartbeat for this long.")),
+                                     "heartbeat for this long. If no other broker hears from it "
+                                     "either, a third of this time is enough, but at least 2 s.")),
             Live(kControllers,
                  MillisecondsSetting(
                      "broker.session.grace.ms", 200, 0, 3600000,

@@ -45,6 +45,11 @@ void Sessions::BeginAfterChangeOfController(BrokerId broker, BrokerEpoch epoch, 
   sessions_.at(broker).full_until = now + timeout_;
 }
 
+void Sessions::End(BrokerId broker) {
+  const auto found = sessions_.find(broker);
+  if (found != sessions_.end()) found->second.live = false;
+}
+
 void Sessions::Forget(BrokerId broker) { sessions_.erase(broker); }
 
 void Sessions::Clear() { sessions_.clear(); }

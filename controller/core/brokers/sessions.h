@@ -39,6 +39,8 @@ class Sessions {
   // Starts a session after a change of the active controller: it cannot end early before the full
   // timeout.
   void BeginAfterChangeOfController(BrokerId broker, BrokerEpoch epoch, MonotonicTime now);
+  // Ends the session of a broker now. Expire() does not return it.
+  void End(BrokerId broker);
   void Forget(BrokerId broker);
   void Clear();
 

@@ -1,6 +1,8 @@
 #include "tests/simulation/cluster/stale_leaders.h"
 
+#include <algorithm>
 #include <iterator>
+#include <utility>
 
 #include "broker/partition/replica/replica.h"
 
@@ -16,7 +18,37 @@ constexpr Duration kLimit = Duration::Seconds(8);
 
 using control_sim::ControlPlane;
 
+std::string StaleLeaders::CheckSilentFencings() {
+  for (int node = 0; node < ControlPlane::kControllers; ++node) {
+    if (!plane_.IsUp(node)) continue;
+    const controller::ControllerNode& controller = plane_.ControllerAt(node);
+    if (controller.IsActive()) newest_term_ = std::max(newest_term_, controller.term());
+    const auto [count, broker] = controller.silent_fencings();
+    // A deposed controller cannot commit its decision.
+    if (std::exchange(silent_fencings_[static_cast<size_t>(node)], count) < count &&
+        controller.term() == newest_term_ && plane_.IsUp(broker.value()))
+      return CheckHasNoLease(broker.value());
+  }
+  return "";
+}
+
+std::string StaleLeaders::CheckHasNoLease(int node) {
+  std::string broken;
+  for (const broker::ReplicaSet* shard : plane_.ShardsOf(node)) {
+    shard->partitions().ForEachReplica([&](const broker::Replica& replica) {
+      // A leader needs no lease if no other replica can be elected.
+      if (replica.leader() == nullptr || replica.leader()->WasFollowedSince(MonotonicTime::Never()))
+        return;
+      if (!shard->lease().Holds(replica)) return;
+      broken = "the controller fences " + ControlPlane::NameOf(node) +
+               " for its silence, but it still has its lease for " + replica.name();
+    });
+  }
+  return broken;
+}
+
 std::string StaleLeaders::Check() {
+  if (std::string broken = CheckSilentFencings(); !broken.empty()) return broken;
   if (plane_.scheduler().now() < next_check_) return "";
   next_check_ = plane_.scheduler().now() + kInterval;
   std::string broken;

@@ -187,6 +187,7 @@ class ControlPlane {
   broker::BrokerNode& BrokerAt(int node) { return *host(node).broker; }
   // The controller must be up.
   const raft::RaftCore& RaftOf(int node) const { return host(node).controller->raft_node().core(); }
+  const controller::ControllerNode& ControllerAt(int node) const { return *host(node).controller; }
   DirectoryId DirectoryIdOf(int node) const { return host(node).disks[0].id; }
   MemoryNetwork& network() { return *network_; }
   // A controller's disk has only its snapshots.

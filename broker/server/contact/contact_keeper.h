@@ -1,0 +1,61 @@
+#ifndef CONCLAVE_BROKER_SERVER_CONTACT_CONTACT_KEEPER_H_
+#define CONCLAVE_BROKER_SERVER_CONTACT_CONTACT_KEEPER_H_
+
+#include <functional>
+#include <utility>
+#include <vector>
+
+#include "broker/partition/contact_lease.h"
+#include "broker/server/contact/metadata_confirmations.h"
+#include "common/base/executor/executor.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "conclave/v1/controller.pb.h"
+
+namespace conclave::broker {
+
+// Renews the ContactLease of this broker (docs/decisions/0076-dead-machines.md). Normally the
+// replies to heartbeats do that. When less than half of the controller's last lease is left, this
+// class asks other brokers, until the controller answers again.
+//
+// Not thread-safe; used on `executor`, and destroyed after that has stopped.
+class ContactKeeper {
+ public:
+  struct Events {
+    // Returns the other unfenced brokers, in the order in which this broker prefers to ask them.
+    std::function<std::vector<BrokerId>()> witnesses;
+    // Asks a broker for a lease, and waits at most for the given time. Must call the function
+    // later with the length of the lease if the broker answers.
+    std::function<void(BrokerId, Duration, std::function<void(Duration)>)> ask;
+    // Called with each new lease, which replaces the previous one. Extensions cause no call.
+    std::function<void(const ContactLease&)> on_lease;
+  };
+
+  ContactKeeper(Events events, Executor& executor)
+      : events_(std::move(events)), executor_(executor) {}
+
+  // Reports the reply to a heartbeat that was sent at `sent_at`. Call OnApplied() afterwards.
+  void OnReply(const v1::BrokerHeartbeatReply& reply, MonotonicTime sent_at);
+  // Reports that the metadata up to `index` has been passed to the shards.
+  void OnApplied(LogIndex index);
+
+ private:
+  MonotonicTime Now() const { return executor_.clock().Now(); }
+  void Begin(MonotonicTime until);
+  void Extend(MonotonicTime until);
+  void AskAt(MonotonicTime at);
+  void AskWitnesses();
+
+  const Events events_;
+  Executor& executor_;
+  // The controller's silence limit; zero if the broker needs no lease.
+  Duration limit_;
+  // The ends of the controller's leases, which wait until their commit indexes are applied.
+  MetadataConfirmations lease_ends_;
+  ContactLease lease_;
+  TimerId timer_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_CONTACT_CONTACT_KEEPER_H_
