@@ -5,6 +5,8 @@
 #include <sys/resource.h>
 
 #include <algorithm>
+#include <atomic>
+#include <memory>
 
 #include "absl/strings/str_cat.h"
 #include "broker/server/metrics/directory_metrics.h"
@@ -78,12 +80,15 @@ std::vector<ShardExecutors> BrokerThreads::AddShards(int count,
   const auto urgent_readers = AddWorkers("read-urgent", workers.urgent_readers);
   std::vector<Executor*> readers = AddWorkers("read", workers.readers);
   for (Executor* reader : readers) reader->Post(LowerThreadPriority);
+  const auto group_has_lent_thread = count > 1 ? std::make_shared<std::atomic<bool>>() : nullptr;
   std::vector<ShardExecutors> shards;
   for (size_t i = 0; i < static_cast<size_t>(count); ++i) {
     const auto one_of = [i](const std::vector<Executor*>& all) { return all[i % all.size()]; };
-    // A network thread may run the tasks of a shard only if there is no other shard. Otherwise it
-    // would delay the requests for the other shards.
-    ThreadExecutor& own = Add(absl::StrCat("shard-", shards_.size()), plan_.TotalShards() == 1);
+    // A disk that hangs would keep a lent thread, so that requests for other disks would wait.
+    ThreadExecutor& own = executors_.emplace_back(
+        clock_, ThreadExecutor::Options{.name = absl::StrCat("shard-", shards_.size()),
+                                        .takes_lent_threads = plan_.shards.size() == 1,
+                                        .group_has_lent_thread = group_has_lent_thread});
     shards_.push_back(&own);
     ShardExecutors& shard = shards.emplace_back(
         ShardExecutors{&own,

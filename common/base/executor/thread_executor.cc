@@ -24,6 +24,8 @@ class ThreadExecutor::Impl : public std::enable_shared_from_this<Impl> {
   // A lent thread runs at most this many tasks of one executor, and starts none after this time.
   static constexpr size_t kLentTasks = 32;
   static constexpr Duration kLentTime = Duration::Microseconds(500);
+  // IsMostlyIdle() judges periods of at least this length.
+  static constexpr Duration kBusyPeriod = Duration::Milliseconds(100);
 
   Impl(const ThreadExecutor& owner, const Clock& clock, Options options)
       : owner_(owner), clock_(clock), options_(std::move(options)) {
@@ -150,18 +152,34 @@ class ThreadExecutor::Impl : public std::enable_shared_from_this<Impl> {
 
   void WakeIfNeeded() {
     Visits none;
-    RunOnLentThread(none, MonotonicTime());
+    RunOnLentThread(none, /*deadline=*/MonotonicTime());
   }
 
   void RunOnLentThread(Visits& visits, MonotonicTime deadline) {
     const MutexLock lock(mutex_);
     if (running_ || woken_ || queue_.empty() || stopping_) return;
-    RunTasks(kLentTasks, deadline, visits);
+    std::atomic<bool>* const group = options_.group_has_lent_thread.get();
+    if (group == nullptr) {
+      RunTasks(kLentTasks, deadline, visits);
+    } else if (IsMostlyIdle() && !group->exchange(true)) {
+      RunTasks(kLentTasks, deadline, visits);
+      group->store(false);
+    }
     if (queue_.empty() && !stopping_) return;
     woken_ = true;
     // Notify while holding the lock. After the lock is released, another thread may destroy this
     // object.
     wake_.NotifyAll();
+  }
+
+  bool IsMostlyIdle() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
+    const MonotonicTime now = clock_.Now();
+    if (now - period_start_ >= kBusyPeriod) {
+      is_mostly_idle_ = (busy_time() - busy_before_period_) * 10 < now - period_start_;
+      busy_before_period_ = busy_time();
+      period_start_ = now;
+    }
+    return is_mostly_idle_;
   }
 
   void Run() {
@@ -268,6 +286,9 @@ class ThreadExecutor::Impl : public std::enable_shared_from_this<Impl> {
   bool woken_ ABSL_GUARDED_BY(mutex_) = false;
   std::atomic<std::thread::id> runner_{};
   std::atomic<int64_t> busy_nanoseconds_ = 0;
+  MonotonicTime period_start_ ABSL_GUARDED_BY(mutex_) = clock_.Now();
+  Duration busy_before_period_ ABSL_GUARDED_BY(mutex_);
+  bool is_mostly_idle_ ABSL_GUARDED_BY(mutex_) = true;
   std::thread thread_ ABSL_GUARDED_BY(join_mutex_);
 };
 

@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_COMMON_BASE_EXECUTOR_THREAD_EXECUTOR_H_
 #define CONCLAVE_COMMON_BASE_EXECUTOR_THREAD_EXECUTOR_H_
 
+#include <atomic>
 #include <cstddef>
 #include <memory>
 #include <string>
@@ -27,6 +28,10 @@ class ThreadExecutor : public Executor {
     bool takes_lent_threads = false;
     // Keeps the executor's own thread from running tasks of other executors, which might block it.
     bool keeps_own_thread = false;
+    // For executors that should work in parallel, and get their tasks from the same threads. All of
+    // them have the same flag here, which is true while one of them has a lent thread. The others
+    // then take none. Neither does an executor that has been busy for a tenth of the recent time.
+    std::shared_ptr<std::atomic<bool>> group_has_lent_thread = nullptr;
   };
 
   // Starts the thread. `clock` must outlive the executor and must advance in real time.

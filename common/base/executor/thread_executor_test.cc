@@ -317,6 +317,28 @@ TEST_F(ThreadExecutorTest, ABusyExecutorWakesTheOneThatItCannotVisit) {
   Drain(first);
 }
 
+// Returns true if a task that is offered to `executor` runs on the calling thread.
+bool RunsOnThisThread(Executor& executor) {
+  std::promise<std::thread::id> ran;
+  Offer(executor, [&] { ran.set_value(std::this_thread::get_id()); });
+  return ran.get_future().get() == std::this_thread::get_id();
+}
+
+TEST_F(ThreadExecutorTest, AGroupTakesOneLentThreadAndOnlyForAnExecutorThatIsMostlyIdle) {
+  HeldClock clock;
+  const auto has_lent_thread = std::make_shared<std::atomic<bool>>();
+  ThreadExecutor executor(clock,
+                          {.takes_lent_threads = true, .group_has_lent_thread = has_lent_thread});
+  LetRest(executor);
+  Offer(executor, [&] { EXPECT_TRUE(*has_lent_thread); });
+  EXPECT_FALSE(has_lent_thread->exchange(true));
+  EXPECT_FALSE(RunsOnThisThread(executor));
+  *has_lent_thread = false;
+  LetRest(executor);
+  Offer(executor, [&] { clock.Advance(); });
+  EXPECT_FALSE(RunsOnThisThread(executor));
+}
+
 TEST_F(ThreadExecutorTest, AnExecutorCanKeepItsOwnThread) {
   const HeldClock clock;
   ThreadExecutor first(clock, {.takes_lent_threads = true, .keeps_own_thread = true});
