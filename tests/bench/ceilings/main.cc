@@ -12,6 +12,7 @@
 #include "tests/bench/ceilings/client.h"
 #include "tests/bench/ceilings/disk.h"
 #include "tests/bench/ceilings/methods.h"
+#include "tests/bench/ceilings/replicate.h"
 #include "tests/bench/ceilings/server.h"
 
 namespace {
@@ -77,6 +78,29 @@ int Disk(const Arguments& arguments) {
   return 0;
 }
 
+int PrintReplication(const conclave::bench::ReplicationLoad& load) {
+  const auto outcome = conclave::bench::Replicate(load);
+  const Json json = {{"cpu_seconds", outcome.cpu_seconds},
+                     {"latency_us", Microseconds(outcome.latency)}};
+  std::cout << json << std::endl;
+  return 0;
+}
+
+void AddReplicate(CLI::App& app, conclave::bench::ReplicationLoad& load) {
+  CLI::App* command =
+      app.add_subcommand("replicate", "Send records to a leader and its followers, which all sync");
+  command->add_option("--dirs", load.dirs, "One directory for each replica")->required();
+  command->add_option("--size", load.record_bytes, "Size of a record in bytes")
+      ->required()
+      ->check(CLI::Range(1, 1 << 20));
+  command->add_option("--rate", load.per_second, "Records per second")->required();
+  command->add_option("--messages", load.records, "Number of records")->required();
+  command->add_option("--warm-up", load.warm_up_records, "Number of records before those");
+  command->add_flag_callback(
+      "--grpc", [&] { load.transport = conclave::bench::Transport::kGrpcStream; },
+      "Use gRPC streams instead of plain sockets");
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -122,6 +146,8 @@ int main(int argc, char** argv) {
   disk->add_option("--sync-every", arguments.sync_every, "Bytes between two syncs")->required();
   disk->add_option("--bytes", arguments.bytes, "Size of each file in bytes")->required();
   disk->callback([&] { run = [&] { return Disk(arguments); }; });
+  conclave::bench::ReplicationLoad replication;
+  AddReplicate(app, replication);
   CLI11_PARSE(app, argc, argv);
-  return run();
+  return app.got_subcommand("replicate") ? PrintReplication(replication) : run();
 }
