@@ -1,4 +1,4 @@
-"""Tests the calculation of ratios and targets, the report, and the refusal of wrong options."""
+"""Tests the logic of tests/bench/run: ratios, limits, the warm-up, the reports and the options."""
 
 import contextlib
 import io
@@ -7,21 +7,33 @@ import os
 import sys
 import tempfile
 import unittest
+from unittest import mock
+from xml.etree import ElementTree
 
-for folder in ("tests/integration", "tests/bench/harness"):
-    sys.path.insert(0, os.path.join(os.environ["TEST_SRCDIR"], os.environ["TEST_WORKSPACE"],
-                                    folder))
-import failures  # noqa: E402
+for folder in ("tests/integration", "tests/bench/harness", "tests/bench"):
+    sys.path.insert(0, os.path.join(os.environ["TEST_SRCDIR"], os.environ["TEST_WORKSPACE"], folder))
 import options  # noqa: E402
-import plot  # noqa: E402
-from processes import ProgramFailed  # noqa: E402
 import report  # noqa: E402
-import targets  # noqa: E402
+import tables  # noqa: E402
 import test_main  # noqa: E402
+import versions  # noqa: E402
+import warm_up  # noqa: E402
+from comparison import loads, usage  # noqa: E402
+from context import Context, in_turns  # noqa: E402
+from parts import GROUPS, PARTS  # noqa: E402
+from parts.native import failures, targets  # noqa: E402
+from processes import ProgramFailed  # noqa: E402
 
 
 def line(target, figures):
     return target.judge(figures)
+
+
+def write_programs(directory):
+    os.makedirs(directory)
+    for path in versions.PROGRAMS:
+        os.close(os.open(os.path.join(directory, os.path.basename(path)), os.O_CREAT, 0o755))
+    return directory
 
 
 class TargetsTest(unittest.TestCase):
@@ -68,43 +80,147 @@ class TargetsTest(unittest.TestCase):
         self.assertAlmostEqual(judged["median"], 1.0)
 
 
-class PageTest(unittest.TestCase):
+class WarmUpTest(unittest.TestCase):
+
+    def test_kafka_is_warm_after_two_passes_without_a_gain(self):
+        self.assertFalse(warm_up.is_warm([10, 10], 0))
+        self.assertFalse(warm_up.is_warm([10, 5, 5], 0))
+        self.assertTrue(warm_up.is_warm([10, 5, 4.9, 5.2], 0))
+
+    def test_small_gains_add_up(self):
+        self.assertFalse(warm_up.is_warm([10, 5, 4.85, 4.7], 0))
+
+    def test_one_bad_pass_does_not_end_the_warm_up(self):
+        self.assertFalse(warm_up.is_warm([10, 5, 9, 4], 0))
+
+    def test_kafka_is_not_warm_while_the_compiler_is_busy(self):
+        self.assertFalse(warm_up.is_warm([5, 5, 5], 0.3))
+
+    def sentence(self, costs, limit_seconds):
+        passes = iter(costs)
+        threads = ({(1, "C2 CompilerThre"): i, (2, "data-plane-kafk"): 99 * i} for i in range(100))
+        with mock.patch.object(warm_up, "thread_seconds", lambda _: next(threads)), \
+                contextlib.redirect_stderr(io.StringIO()):
+            return warm_up.warm_up("Kafka", [1], lambda: [next(passes)], limit_seconds)
+
+    def test_the_report_says_how_the_warm_up_has_ended(self):
+        self.assertRegex(self.sentence([8, 4, 4, 4, 1], 600),
+                         "stopped improving.* 1.00, 0.50, 0.50, 0.50 times.* took 1%")
+        self.assertIn("may not be warm yet", self.sentence([8, 4], 0))
+
+
+class UsageTest(unittest.TestCase):
+
+    @staticmethod
+    def figures(busy_ticks=100, broker_cpu=5, client_cpu=2, disk=(0, 0, 0), on_volumes=False):
+        """Returns the figures of 10,000 records in 10 s, of which 200 ticks would fill all processors."""
+        return usage.figures_of({"records": 10_000, "bytes": 1e7, "seconds": 10, "ack_p50_ms": 3},
+                                usage.Counters(5, 1, 1, (0, 0, 0), [(0, 0, 0)]),
+                                usage.Counters(15, 1 + broker_cpu, 1 + client_cpu, (0, busy_ticks, 200), [disk]),
+                                on_volumes)
+
+    def test_figures_come_from_the_difference_of_the_counters(self):
+        figures = self.figures(disk=(3000, 6e7, 4))
+        for name, value in {"mb_s": 1, "cpu_ms_per_record": 0.5, "cpu_s_per_gb": 500, "cpu_busy": 0.5, "ack_p50_ms": 3,
+                            "disk_busy": 0.4, "disk_writes_s": 100, "disk_bytes_per_byte": 2}.items():
+            self.assertAlmostEqual(figures[name], value, msg=name)
+
+    def test_the_fullest_resource_is_the_limit(self):
+        self.assertEqual(usage.limit_of(self.figures(busy_ticks=190, disk=(0, 0, 9)), 0), "CPU")
+        self.assertEqual(usage.limit_of(self.figures(busy_ticks=180, disk=(0, 0, 9.9)), 0), "disk")
+        self.assertEqual(usage.limit_of(self.figures(busy_ticks=190, client_cpu=12), 0), "client (CPU)")
+
+    def test_a_volume_is_full_at_either_of_its_limits(self):
+        for disk in ((9_500, 0, 1), (0, 390e6, 1)):
+            self.assertEqual(usage.limit_of(self.figures(disk=disk, on_volumes=True), 0), "disk")
+
+    def test_the_rate_is_the_limit_only_if_it_was_kept_and_nothing_was_full(self):
+        self.assertEqual(usage.limit_of(self.figures(), 1000), "fixed rate")
+        self.assertEqual(usage.limit_of(self.figures(busy_ticks=190), 1000), "CPU")
+        for rate in (0, 2000):
+            self.assertEqual(usage.limit_of(self.figures(), rate), "client (waits)")
+
+
+class ReportTest(unittest.TestCase):
 
     def setUp(self):
-        figures = {"conclave.idle_cpu_percent": [[0, 5.0]], "conclave.idle_broker_mib": [[0, 20.0]]}
-        self.run = {"quick": False, "rounds": 1, "seconds": 60, "machine": {"cpu": "2 x fast"},
-                    "targets": targets.judge(figures), "notes": {"kafka": "not found: no jars"},
-                    "shares": {0: {"idle": {"steal_percent": 1.0, "busy_percent": 9.0}}},
-                    "figures": figures}
+        self.context = Context(None, mock.Mock(selected="Conclave"), None)
+        self.context.part = "comparison"
+        self.run = {"machine": {"cpu": "2 x fast", "Kafka": "4.4.0"}, "notes": self.context.notes,
+                    "figures": self.context.figures}
 
-    def test_every_target_has_its_line(self):
-        page = report.page(self.run)
-        for target in targets.TARGETS:
-            self.assertEqual(page.count(f"| {target.text} |"), 1, target.text)
-        self.assertIn("1 targets met, 1 missed", page)
-        self.assertIn("| 5 % | 5 to 5 (1) | **no** |", page)
-        self.assertIn("kafka: not found: no jars", page)
-        self.assertNotIn("This was a quick run", page)
+    def add(self, variant, load, system, *mb_s, **others):
+        for self.context.round, value in enumerate(mb_s):
+            self.context.add_all({**UsageTest.figures(busy_ticks=190), "mb_s": value, **others},
+                                 loads.figure_name(variant, load), system)
 
-    def test_standard_output_shows_only_measured_targets(self):
-        page = report.page(self.run, for_docs=False)
-        self.assertEqual(page.count("| ≤ "), 2)
-        self.assertIn(f"{len(targets.TARGETS) - 2} not measured", page)
-        self.assertNotIn("benchmarks.svg", page)
-        self.assertIn("in 60 s", page)
+    def add_keyed(self):
+        self.add("plain", "keyed", "Conclave", 150, 70, 160)
+        self.add("plain", "keyed", "before", 90, 40, 70)
+        self.add("plain", "keyed", "Kafka", 100, 50, 100, disk_busy=1)
 
-    def test_the_page_of_a_quick_run_mentions_it(self):
-        self.assertIn("This was a quick run", report.page({**self.run, "quick": True}))
+    def test_a_ratio_needs_both_values_of_a_round(self):
+        self.assertEqual(tables.ratios([[0, 6], [1, 9], [2, 1], [2, 3]], [[0, 3], [2, 4]]), [2, 0.5])
+        self.assertEqual(tables.ratios([[0, 6]], None), [])
 
-    def test_the_plot_has_a_bar_or_a_note_for_each_target(self):
-        drawn = plot.svg(self.run["targets"], "title")
-        self.assertEqual(drawn.count("not measured"), len(targets.TARGETS) - 2)
-        self.assertEqual(drawn.count(plot.COLOURS[True]), 1)
-        self.assertEqual(drawn.count(plot.COLOURS[False]), 1)
+    def test_the_aims_show_both_versions_and_the_limit(self):
+        self.add_keyed()
+        self.assertIn("| `keyed` | MB/s | 0.8 (0.7 to 0.9) | 1.5 (1.4 to 1.6) | ≥ 1.3 | yes | "
+                      "Conclave: CPU; before: CPU; Kafka: disk |", report.for_terminal(self.run))
 
-    def test_longer_bars_are_better_for_minimum_and_maximum_targets(self):
-        self.assertGreater(plot._achieved({"sense": ">=", "bound": 2}, 4), 1)
-        self.assertLess(plot._achieved({"sense": "<=", "bound": 2}, 4), 1)
+    def test_an_aim_for_a_cost_is_a_maximum(self):
+        self.add("plain", "reread", "Conclave", 1, cpu_s_per_gb=1.3)
+        self.add("plain", "reread", "Kafka", 1, cpu_s_per_gb=1)
+        self.assertIn("| 1.3 | ≤ 1 | **no** | CPU |", report.for_terminal(self.run))
+
+    def test_a_run_without_kafka_compares_the_versions_and_has_no_page(self):
+        self.add("plain", "keyed", "Conclave", 100)
+        self.add("plain", "keyed", "before", 50)
+        text = report.for_terminal(self.run)
+        self.assertIn("| MB/s | 100 | 50 | 2 | CPU |", text)
+        self.assertNotIn("times Kafka", text)
+        with self.assertRaisesRegex(ProgramFailed, "both Conclave and Kafka"):
+            report.for_docs(self.run)
+
+    def test_many_shards_are_compared_with_the_default(self):
+        self.add("plain", "default-batches", "Conclave", 100)
+        self.add("shards", "default-batches", "Conclave", 80)
+        self.assertIn("| MB/s | 80 | 0.8 | CPU |", report.for_terminal(self.run))
+
+    def test_the_page_and_the_chart_have_only_the_present_version(self):
+        self.add_keyed()
+        page, drawing = report.for_docs(self.run)
+        self.assertNotRegex(page, r"\| before|times before|before:")
+        bars = [it.get("width") for it in ElementTree.fromstring(drawing) if it.get("height") == "15"]
+        self.assertEqual(bars[:2], ["400.0", "266.7"])
+
+    def test_only_measured_targets_are_shown(self):
+        self.context.part = "footprint"
+        self.context.add("conclave.idle_cpu_percent", 5)
+        text = report.for_terminal(self.run)
+        self.assertIn("| ≤ 2 % | 5 | **no** |", text)
+        self.assertEqual(text.count("≤"), 1)
+
+    def test_a_failure_is_reported_and_the_run_continues(self):
+        with contextlib.redirect_stderr(io.StringIO()), self.context.attempt("The load"):
+            raise ProgramFailed("no disk")
+        self.assertTrue(self.context.has_failed)
+        self.assertIn("The load has failed:** no disk", report.for_terminal(self.run))
+
+
+class VersionsTest(unittest.TestCase):
+
+    def test_the_same_path_leads_to_the_selected_version(self):
+        with tempfile.TemporaryDirectory() as folder, mock.patch.dict(os.environ):
+            both = versions.Versions(folder, write_programs(f"{folder}/new"), write_programs(f"{folder}/old"))
+            path = both.program("broker/conclave-broker")
+            self.assertEqual(os.readlink(path), f"{folder}/new/conclave-broker")
+            both.select("before")
+            self.assertEqual(os.readlink(path), f"{folder}/old/conclave-broker")
+            self.assertEqual(both.program("tests/x"), f"{versions.BAZEL_BIN}/tests/x")
+
+    def test_the_order_changes_with_each_round(self):
+        self.assertEqual([in_turns("ab", number) for number in range(3)], [["a", "b"], ["b", "a"], ["a", "b"]])
 
 
 class GapsOfKillsTest(unittest.TestCase):
@@ -136,15 +252,13 @@ class GapsOfKillsTest(unittest.TestCase):
 
 class OptionsTest(unittest.TestCase):
 
-    PARTS = ["ceilings", "throughput", "failover"]
-
     def setUp(self):
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
         self.folder = folder.name
 
     def parse(self, *words):
-        return options.parse(self.PARTS, "measures", ["--dir", self.folder, *words])
+        return options.parse("measures", ["--dir", self.folder, *words])
 
     def refused(self, *words):
         errors = io.StringIO()
@@ -162,15 +276,21 @@ class OptionsTest(unittest.TestCase):
 
     def test_defaults(self):
         chosen = self.parse()
-        self.assertEqual((chosen.parts, chosen.rounds), (self.PARTS, 5))
-        self.assertEqual(self.parse("--quick").rounds, 1)
-        self.assertEqual(self.parse("--quick", "--rounds", "3").rounds, 3)
+        self.assertEqual((chosen.parts, chosen.warm_up), ({"comparison": 3}, options.WARM_UP_MINUTES))
+        self.assertEqual(self.parse("--quick").parts, {"comparison": 1})
+        self.assertEqual(self.parse("tls", "--quick", "quorum", "--rounds", "2").parts, {"quorum": 2, "tls": 2})
 
-    def test_parts_are_measured_in_their_order(self):
-        self.assertEqual(self.parse("--only", "failover,ceilings").parts, ["ceilings", "failover"])
-        self.assertIn("unknown part 'latency'; choose from ceilings, throughput, failover",
-                      self.refused("--only", "ceilings,latency"))
-        self.assertIn("unknown part ''", self.refused("--only", "ceilings,,failover"))
+    def test_parts_and_groups(self):
+        self.assertEqual(list(self.parse("failover", "native").parts), GROUPS["native"])
+        self.assertIn("there is no part 'speed'", self.refused("speed"))
+        for name in PARTS:
+            self.assertIn(f"\n{name} ", options.listing())
+
+    def test_rows_can_be_narrowed(self):
+        self.assertEqual(self.parse("--loads", "keyed").rows, [("plain", "keyed"), ("volumes", "keyed")])
+        self.assertCountEqual(self.parse("--aims").rows, [aim[:2] for aim in loads.AIMS])
+        self.assertIn("'loud' is unknown; choose from quiet", self.refused("--loads", "quiet,loud"))
+        self.assertIn("no row of the comparison", self.refused("--loads", "fan-out", "--variants", "tls"))
 
     def test_too_few_rounds_are_refused(self):
         for rounds in ("0", "-1"):
@@ -183,22 +303,17 @@ class OptionsTest(unittest.TestCase):
 
     def test_missing_directories_are_refused(self):
         self.assertIn("there is no directory", self.refused("--dir", self.path("none")))
-        self.assertIn("there is no directory", self.refused("--kafka", self.path("none")))
-        self.assertIn("there are no jars", self.refused("--kafka", self.folder))
-        self.path("kafka.jar", "")
-        self.assertEqual(self.parse("--kafka", self.folder).kafka, self.folder)
+        self.assertIn("there is no program conclave in", self.refused("--before", self.folder))
 
-    def test_kafka_needs_its_jars(self):
-        self.PARTS = [*self.PARTS, "kafka"]
-        self.assertIn("add --kafka with the directory", self.refused("--only", "kafka"))
-        self.path("kafka.jar", "")
-        self.assertEqual(self.parse("--only", "kafka", "--kafka", self.folder).parts, ["kafka"])
-        self.assertIn("kafka", self.parse().parts)
+    def test_the_page_needs_kafka(self):
+        self.assertIn("--docs needs the comparison with Kafka", self.refused("--docs", "--no-kafka"))
 
-    def test_an_earlier_run(self):
-        run = {"quick": False, "rounds": 5, "seconds": 3_000.5, "machine": {}, "notes": {},
-               "shares": {}, "figures": {}}
-        self.assertEqual(self.parse("--from", self.path("run", json.dumps(run))).earlier, run)
+    def test_earlier_runs_are_merged(self):
+        words = []
+        for part in ("tls", "quotas"):
+            run = {"machine": {}, "notes": {}, "figures": {part: {}}}
+            words += ["--from", self.path(part, json.dumps(run))]
+        self.assertEqual(self.parse(*words).earlier["figures"], {"tls": {}, "quotas": {}})
         self.assertIn("cannot read", self.refused("--from", self.path("none")))
         self.assertIn("was not written by --json", self.refused("--from", self.path("bad", "{")))
         del run["figures"]

@@ -1,50 +1,29 @@
 """Starts real clusters of Conclave in the same way as the integration tests."""
 
 import contextlib
-import json
 import os
-import sys
 
+from conclave_cluster import CONCLAVE, Cluster
 from context import MIB, RECORD
 from processes import run_json
 from waiting import wait_until
 
-BENCH_TIMEOUT_S = 1800
 
+class BenchCluster(Cluster):
+    """A cluster of the selected version with default settings. Use it in a `with` statement."""
 
-def load(context):
-    """Returns the module of the integration tests that starts clusters, set up for the built
-    programs."""
-    os.environ["TEST_SRCDIR"] = context.root
-    os.environ["TEST_WORKSPACE"] = "bazel-bin"
-    os.environ["TEST_TMPDIR"] = context.directory
-    sys.path.insert(0, os.path.join(context.root, "tests", "integration"))
-    import conclave_cluster
-    conclave_cluster.CONCLAVE = context.program("tools/conclave")
-    return conclave_cluster
-
-
-class Running:
-    """A running cluster, with functions for the benchmarks."""
-
-    def __init__(self, context, cluster):
+    def __init__(self, context, **options):
+        super().__init__(shards=None, **options)
         self.context = context
-        self._cluster = cluster
-        self.bootstrap = cluster.bootstrap
-        self.description = cluster.description
 
-    def must(self, *arguments):
-        return self._cluster.must(*arguments)
-
-    def create(self, topic, partitions=6, copies=3, policy=None):
+    def create(self, topic, *arguments, partitions=6, copies=3, policy=None):
         """Creates a topic and waits until all replicas of every partition are in sync."""
         extra = ["--config", f"flush.policy={policy}"] if policy else []
-        self.must("topic", "create", topic, "--partitions", partitions, "--replicas", copies,
-                  *extra)
+        self.must("topic", "create", topic, "--partitions", partitions, "--replicas", copies, *extra, *arguments)
         self.wait_until_whole(topic, copies, timeout=60 + partitions)
 
     def partitions(self, topic):
-        return self._cluster.json("topic", "describe", topic)["topics"][0]["partitions"]
+        return self.json("topic", "describe", topic)["topics"][0]["partitions"]
 
     def wait_until_whole(self, topic, copies, timeout=60):
         wait_until(lambda: all(p["leader"] > 0 and p["high_watermark"] is not None and
@@ -57,45 +36,51 @@ class Running:
         self.context.settle(mib * copies + 256)
         return self.bench(what, *arguments, "--bytes", mib * MIB, "--record-size", RECORD)
 
+    def acks(self, topic, rate, records, *arguments):
+        """Returns the p50 and the p99 of the acknowledgements at a fixed rate, in milliseconds."""
+        times = self.bench(f"acknowledgements of {topic}", "latency", "--topic", topic, "--rate", rate,
+                           "--records", records, *arguments)["ack_us"]
+        return times["p50"] / 1000, times["p99"] / 1000
+
     def bench(self, what, *arguments):
-        output = run_json(*self.bench_command(*arguments), timeout=BENCH_TIMEOUT_S)
-        return self.context.keep(what, output)
+        return self.context.keep(what, run_json(*self.bench_command(*arguments)))
 
     def bench_command(self, *arguments):
-        login = self.description["secure"] and self.description["client_config_file"]
-        return [self.context.program("tools/conclave"), "--bootstrap", self.bootstrap,
-                *(["--client-config", login] if login else []),
-                "--timeout", "120", "--output", "json", "bench", *map(str, arguments)]
+        return self.command("--timeout", 120, "--output", "json", "bench", *arguments)
+
+    def command(self, *arguments):
+        login = ["--client-config", self.description["client_config_file"]] if self.description["secure"] else []
+        return [CONCLAVE, "--bootstrap", self.bootstrap, *login, *map(str, arguments)]
 
     # --- Nodes
 
-    def nodes(self):
-        return json.loads(self.must("cluster", "status", "--dir", self._cluster.dir,
-                                    "--output", "json"))["nodes"]
+    def nodes(self, role=None):
+        nodes = self.json("cluster", "status", "--dir", self.dir)["nodes"]
+        return [node for node in nodes if role in (None, node["role"])]
 
     def pids(self, role=None):
-        return {n["name"]: n["pid"] for n in self.nodes() if role in (None, n["role"])}
+        return {node["name"]: node["pid"] for node in self.nodes(role)}
 
-    def kill(self, name):
-        self._cluster.kill(name)
+    @contextlib.contextmanager
+    def stopped(self, role):
+        """Yields the nodes of a role while they are stopped, and starts them again afterwards."""
+        nodes = self.nodes(role)
+        names = [node["name"] for node in nodes]
+        self.must("cluster", "kill", *names, "--signal", "TERM", "--dir", self.dir)
+        yield nodes
+        self.must("cluster", "restart", *names, "--dir", self.dir)
 
-    def restart(self, name):
-        self._cluster.restart(name)
-
-    def restart_brokers_with(self, setting):
-        """Adds a line to the configuration file of each broker, and restarts it."""
-        names = list(self.pids("broker"))
-        for name in names:
-            self._cluster.kill(name, "TERM")
-            self._cluster.configure(name, "broker.id =", f"{setting}\nbroker.id =")
-            self._cluster.restart(name)
-        self._cluster.wait_until_active(len(names))
+    def restart_with(self, role, *settings):
+        """Restarts the nodes of a role with more lines in their configuration files."""
+        with self.stopped(role) as nodes:
+            for node in nodes:
+                with open(os.path.join(self.dir, node["name"], "conclave.toml"), "a", encoding="utf-8") as file:
+                    print("", *settings, sep="\n", file=file)
+        self.wait_until_active(len(self.nodes("broker")))
 
 
 @contextlib.contextmanager
-def started(context, controllers=3, brokers=3, secure=False):
-    # Benchmarks measure the default number of shards.
-    with load(context).Cluster(controllers=controllers, brokers=brokers, secure=secure,
-                               shards=None) as cluster:
+def started(context, controllers=3, brokers=3, **options):
+    with BenchCluster(context, controllers=controllers, brokers=brokers, **options) as cluster:
         cluster.wait_until_active(brokers)
-        yield Running(context, cluster)
+        yield cluster

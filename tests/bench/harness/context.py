@@ -5,43 +5,69 @@ import mmap
 import os
 import shutil
 import tempfile
+import traceback
+
+from processes import ProgramFailed, print_message
 
 MIB = 1 << 20
 RECORD = 1024
 
 
-class Context:
-    """Where the programs and the data are, how much to measure, and the results so far."""
+def in_turns(systems, round_number):
+    """Returns the systems in the order of this round, so that none of them is always the first."""
+    return list(systems)[::-1 if round_number % 2 else 1]
 
-    def __init__(self, root, directory, quick, kafka, programs=None):
-        self.root = root
+
+class Context:
+    """Holds the options, the programs, the directory for the data, and the results so far."""
+
+    def __init__(self, options, versions, directory):
+        self.options = options
+        self.versions = versions
+        self.program = versions.program
         self.directory = directory
-        self.quick = quick
-        self.kafka = kafka
-        # A directory with the three programs of Conclave; None: they are in bazel-bin.
-        self.programs = programs
-        self.round = 0
-        # [[round, value], ...] by name, in the order in which the values were measured.
+        # The runner sets the name of the part that is being measured, and the round.
+        self.part, self.round = None, 0
+        # figures[part][name][system] is a list of pairs of a round and a value.
         self.figures = {}
-        # Why a part could not be measured, or a warning about it, by name.
+        # These sentences appear in the report, by the name of their part.
         self.notes = {}
-        # The output of all programs, for --json.
+        self.has_failed = False
+        # This is the output of all programs, for --json.
         self.raw = []
 
-    def program(self, path):
-        if self.programs:
-            return os.path.join(self.programs, os.path.basename(path))
-        return os.path.join(self.root, "bazel-bin", path)
+    def add(self, name, value, system=None):
+        """Records a figure of a system. The default is the selected version of Conclave."""
+        systems = self.figures.setdefault(self.part, {}).setdefault(name, {})
+        systems.setdefault(system or self.versions.selected, []).append([self.round, value])
 
-    def add(self, name, value):
-        self.figures.setdefault(name, []).append([self.round, value])
+    def add_all(self, figures, prefix="", system=None):
+        for name, value in figures.items():
+            self.add(prefix + name, value, system)
+
+    def note(self, sentence):
+        print_message(sentence)
+        if sentence not in self.notes.setdefault(self.part, []):
+            self.notes[self.part].append(sentence)
+
+    @contextlib.contextmanager
+    def attempt(self, what):
+        """Reports an error of the block and lets the run continue, because a run takes long."""
+        try:
+            yield
+        except Exception as error:
+            if not isinstance(error, (ProgramFailed, AssertionError)):
+                traceback.print_exc()
+            self.has_failed = True
+            self.note(f"**{what} has failed:** {error}")
 
     def keep(self, what, output):
-        self.raw.append({"round": self.round, "what": what, "output": output})
+        self.raw.append({"round": self.round, "version": self.versions.selected, "what": what,
+                         "output": output})
         return output
 
     def amount(self, full, quick):
-        return quick if self.quick else full
+        return quick if self.options.quick else full
 
     def settle(self, mib):
         """Prepares the machine for a burst that writes `mib` MiB.
@@ -62,7 +88,7 @@ class Context:
 
     @contextlib.contextmanager
     def scratch(self, prefix):
-        """A temporary directory on the measured disk."""
+        """Yields a temporary directory on the measured disk."""
         path = tempfile.mkdtemp(prefix=prefix + ".", dir=self.directory)
         try:
             yield path

@@ -1,10 +1,12 @@
-"""Describes the machine, and measures how much processor time its host took for others."""
+"""Describes the machine, and reads the counters of its processors and disks."""
 
 import datetime
 import os
 import platform
 import re
 import subprocess
+
+from processes import ProgramFailed
 
 
 def _first_line(*command):
@@ -42,8 +44,9 @@ def _package(name):
     return version if version and "no packages" not in version else None
 
 
-def describe(directory, root):
-    """Returns the description for the report. `directory` is where the data is written."""
+def describe(directory, root, programs):
+    """Returns the description for the report. `directory` is where the data is written, and
+    `programs` is the directory that was given with --programs, or None."""
     commit = _first_line("git", "-C", root, "rev-parse", "--short=12", "HEAD")
     changed = _first_line("git", "-C", root, "status", "--porcelain", "--untracked-files=no")
     return {
@@ -54,7 +57,8 @@ def describe(directory, root):
         "filesystem": _filesystem(directory),
         "compiler": _first_line("clang-19", "--version"),
         "grpc": _package("libgrpc++1.51"),
-        "conclave": (commit or "unknown") + (" with changes" if changed else ""),
+        "Conclave": _first_line(os.path.join(programs, "conclave"), "--version") if programs
+        else (commit or "unknown") + (" with changes" if changed else ""),
     }
 
 
@@ -66,8 +70,19 @@ def cpu_ticks():
 
 
 def shares(before, after):
-    """Returns the percentages of time that the host took, and of busy time, between two results of
-    cpu_ticks. Busy time includes the time that the host took."""
+    """Returns the share of the time that the host took, and the busy share, between two results of
+    cpu_ticks(). The busy time includes the time that the host took."""
     total = max(1, after[2] - before[2])
-    return {"steal_percent": round(100 * (after[0] - before[0]) / total, 1),
-            "busy_percent": round(100 * (after[1] - before[1]) / total, 1)}
+    return (after[0] - before[0]) / total, (after[1] - before[1]) / total
+
+
+def disk_counters(directory):
+    """Returns the writes, the written bytes and the busy seconds of the disk with this directory."""
+    device = os.stat(directory).st_dev
+    path = f"/sys/dev/block/{os.major(device)}:{os.minor(device)}/stat"
+    if not os.path.exists(path):
+        raise ProgramFailed(f"the kernel has no disk counters for {directory}; use --dir to choose a "
+                            "directory on a block device, for example with ext4 or XFS")
+    with open(path, encoding="ascii") as file:
+        fields = [int(field) for field in file.read().split()]
+    return fields[4], fields[6] * 512, fields[9] / 1000

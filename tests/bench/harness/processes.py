@@ -21,15 +21,20 @@ def print_message(*words):
     print(*words, file=sys.stderr, flush=True)
 
 
-def run_json(*arguments, timeout=PROGRAM_TIMEOUT_S):
-    """Runs a program until it ends, and returns the JSON object that it printed."""
+def output_of(*arguments, timeout=PROGRAM_TIMEOUT_S):
+    """Runs a program until it ends, and returns its standard output."""
     words = [str(a) for a in arguments]
     result = subprocess.run(words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                             stderr=subprocess.PIPE, text=True, timeout=timeout)
     if result.returncode != 0:
         raise ProgramFailed(f"{' '.join(words)} exited {result.returncode}: "
                             f"{(result.stdout + result.stderr).strip()}")
-    return json.loads(result.stdout)
+    return result.stdout
+
+
+def run_json(*arguments, timeout=PROGRAM_TIMEOUT_S):
+    """Runs a program until it ends, and returns the JSON object that it printed."""
+    return json.loads(output_of(*arguments, timeout=timeout))
 
 
 @contextlib.contextmanager
@@ -42,6 +47,18 @@ def running(arguments, log, stdin=None, stdout=None, cwd=None, env=None):
         yield process
     finally:
         end(process)
+
+
+@contextlib.contextmanager
+def environment(**variables):
+    """Gives these variables to all programs that start within the block."""
+    previous = dict(os.environ)
+    os.environ.update(variables)
+    try:
+        yield
+    finally:
+        os.environ.clear()
+        os.environ.update(previous)
 
 
 def end(process):

@@ -10,7 +10,7 @@ import os
 import re
 import subprocess
 
-from kafka import CLUSTER_ID, MAINS
+from kafka import CLUSTER_ID, SERVER, STORAGE_TOOL
 from loopback import listens, new_addresses, new_host
 from processes import PROGRAM_TIMEOUT_S, check_alive
 from programs import java, write_properties
@@ -157,7 +157,7 @@ class KafkaCluster(_Cluster):
                 "log.cleaner.dedupe.buffer.size": 8 << 20,
                 **{key: value.format(node=node) if isinstance(value, str) else json.dumps(value)
                    for key, value in settings.items()}})
-            self._programs.output(java(*MAINS["storage"], "format", "-t", CLUSTER_ID, "-c", config,
+            self._programs.output(java(STORAGE_TOOL, "format", "-t", CLUSTER_ID, "-c", config,
                                        "--feature", feature))
         for node in listeners:
             self._launch(node)
@@ -169,7 +169,7 @@ class KafkaCluster(_Cluster):
     def _launch(self, node):
         with open(self._log(node), "ab") as log:
             self._processes[node] = self._programs.start(
-                java(*MAINS["server"], self._directory / f"{node}.properties"), stdout=log,
+                java(SERVER, self._directory / f"{node}.properties"), stdout=log,
                 stderr=log, cwd=self._directory)
 
     def _wait_until_ready(self):

@@ -7,6 +7,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -15,8 +17,8 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * The client of tests/bench/transactions. Its arguments are the bootstrap address, a topic with
- * three partitions, and the seconds for each of its phases. It prints its results as JSON.
+ * The client of transactions.py. Its arguments are the bootstrap address, the name of a new topic,
+ * and the seconds for each of its phases. It prints its results as JSON.
  */
 public class Transactions {
   private static final int PARTITIONS = 3;
@@ -104,6 +106,9 @@ public class Transactions {
       error.printStackTrace();
       System.exit(1);
     });
+    try (var admin = Admin.create(Map.<String, Object>of("bootstrap.servers", arguments[0]))) {
+      admin.createTopics(List.of(new NewTopic(arguments[1], PARTITIONS, (short) 3))).all().get();
+    }
     var it = new Transactions(arguments[0], arguments[1], Double.parseDouble(arguments[2]));
     it.producer.initTransactions();
     it.startConsumer();

@@ -1,13 +1,12 @@
 """Measures how long acknowledgements take on a slow disk, and while a broker copies records."""
 
-import contextlib
 import os
 import statistics
 import subprocess
 import sys
 
 from cluster import started
-from processes import ProgramFailed
+from processes import ProgramFailed, environment
 from waiting import span
 
 # The time of one sync on a volume in a public cloud. All processes share this disk.
@@ -27,18 +26,11 @@ for i in range(int(sys.argv[2])):
 """
 
 
-@contextlib.contextmanager
 def _slow_disk(context):
     """All processes that start within the block share a slow disk."""
-    changes = {"LD_PRELOAD": context.program("tests/powerloss/libsync_journal.so"),
-               "CONCLAVE_SYNC_DELAY_US": str(SLOW_SYNC_US),
-               "CONCLAVE_SYNC_LOCK": os.path.join(context.directory, "slow-disk.lock")}
-    os.environ.update(changes)
-    try:
-        yield
-    finally:
-        for name in changes:
-            del os.environ[name]
+    return environment(LD_PRELOAD=context.program("tests/powerloss/libsync_journal.so"),
+                       CONCLAVE_SYNC_DELAY_US=str(SLOW_SYNC_US),
+                       CONCLAVE_SYNC_LOCK=os.path.join(context.directory, "slow-disk.lock"))
 
 
 def _probe(context, directory):
@@ -77,9 +69,7 @@ def catch_up(context):
         cluster.create("small")
 
         def p99():
-            return cluster.bench("catch-up", "latency", "--topic", "small", "--rate", 500,
-                                 "--records", 1000, "--warm-up", 200,
-                                 "--no-verify")["ack_us"]["p99"]
+            return cluster.acks("small", 500, 1000, "--warm-up", 200, "--no-verify")[1]
 
         cluster.burst("catch-up: first records", 64, 3, "produce", "--topic", "big", "--no-verify")
         context.settle(0)

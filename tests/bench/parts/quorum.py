@@ -1,31 +1,24 @@
-#!/usr/bin/python3
 """Measures three controllers with 10,000 partitions, at their default settings.
 
-Prints the memory, the disk space and the start time of a controller while the metadata changes a
-million times. Then kills the active controller twenty times, and prints how long it takes until the
-next change is committed. Build the three programs with Bazel first."""
+The part measures the memory, the disk space and the start time of a controller while the metadata
+changes a million times. Then it kills the active controller twenty times, and measures how long it
+takes until the next change is committed."""
 
 import collections
+import contextlib
 import os
 import re
-import signal
-import statistics
-import sys
 import time
 import urllib.request
 
-ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "../.."))
-# The modules of the integration tests find the programs through these variables.
-os.environ.update(TEST_SRCDIR=ROOT, TEST_WORKSPACE="bazel-bin")
-sys.path.insert(0, os.path.join(ROOT, "tests/integration"))
-sys.dont_write_bytecode = True
-from manual_cluster import ManualCluster  # noqa: E402
-from reflection import Reflected  # noqa: E402
-from waiting import span, wait_until  # noqa: E402
+from context import MIB
+from manual_cluster import ManualCluster
+from processes import print_message, resident_mib
+from reflection import Reflected
+from waiting import span, wait_until
 
 TOPICS = 100
 IN_FLIGHT = 200
-MIB = 1 << 20
 
 
 def leader_of(cluster):
@@ -48,13 +41,8 @@ def change(cluster, numbers):
     server.close()
 
 
-def memory_of(node):
-    with open(f"/proc/{node.process.pid}/status", encoding="utf-8") as file:
-        return int(re.search(r"VmRSS:\s+(\d+)", file.read())[1]) / 1024
-
-
-def report(cluster):
-    """Restarts a follower, and waits until it has applied all changes."""
+def restart_follower(cluster):
+    """Restarts a follower, and waits until it has applied all changes. Returns the figures."""
     leader = leader_of(cluster)
     node = next(voter for voter in cluster.voters.values() if voter is not leader)
     index = metadata_index(leader)
@@ -64,9 +52,9 @@ def report(cluster):
     begin = time.monotonic()
     node.start()
     wait_until(lambda: metadata_index(node) >= index, "the follower is up to date")
-    print(f"index {index:>9,}: leader {memory_of(leader):.0f} MiB of memory; follower "
-          f"{disk / MIB:.0f} MiB on disk, up to date {time.monotonic() - begin:.2f} s after its "
-          f"start, with {memory_of(node):.0f} MiB", flush=True)
+    return {"start of a follower, s": time.monotonic() - begin, "its disk space, MiB": disk / MIB,
+            "its memory, MiB": resident_mib(node.process.pid),
+            "memory of the leader, MiB": resident_mib(leader.process.pid)}
 
 
 def metadata_index(node):
@@ -88,26 +76,19 @@ def fail_over(cluster, number):
     return taken
 
 
-def main():
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
-    cluster = ManualCluster(brokers=3, controller_settings={})
-    try:
+def measure(context):
+    with contextlib.closing(ManualCluster(brokers=3, controller_settings={})) as cluster:
         cluster.add_voters(2, 3)
         cluster.wait_until_healthy()
         for number in range(TOPICS):
-            cluster.must("topic", "create", f"t{number}", "--partitions", 100, "--replicas", 1)
+            cluster.must("topic", "create", f"t{number}", "--partitions", context.amount(100, 1), "--replicas", 1)
         done = 0
-        for total in (1_000, 100_000, 250_000, 500_000, 1_000_000):
+        for total in context.amount((1_000, 100_000, 250_000, 500_000, 1_000_000), (1_000,)):
+            print_message(f"making the changes {done + 1:,} to {total:,}")
             change(cluster, range(done, total))
             done = total
-            report(cluster)
-        print(f"a snapshot has {os.path.getsize(cluster.voters[1].snapshots()[-1]) / MIB:.1f} MiB")
-        times = [fail_over(cluster, number) for number in range(20)]
-        print(f"from kill -9 to the next commit: median {statistics.median(times):.2f} s, "
-              f"worst {max(times):.2f} s")
-    finally:
-        cluster.close()
-
-
-if __name__ == "__main__":
-    main()
+            context.add_all(restart_follower(cluster), f"after {total:,} changes: ")
+        for snapshot in cluster.voters[1].snapshots()[-1:]:
+            context.add("size of a snapshot, MiB", os.path.getsize(snapshot) / MIB)
+        for number in range(context.amount(20, 2)):
+            context.add("from kill -9 to the next commit, s", fail_over(cluster, number))

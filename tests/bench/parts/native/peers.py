@@ -1,15 +1,14 @@
-"""Measures NATS JetStream and Redis Streams on the same machine. The report
-explains what an acknowledgement means there."""
+"""Measures NATS JetStream and Redis Streams on the same machine. tests/bench/README.md explains what
+an acknowledgement means there."""
 
 import contextlib
 import os
 import re
 import shutil
-import subprocess
 
 from context import MIB, RECORD
 from loopback import listens, new_addresses, unused_address
-from processes import check_alive, run_json, running
+from processes import check_alive, output_of, run_json, running
 from waiting import wait_until
 
 # Debian's NATS is years old, so the one from Go's module comes first.
@@ -19,25 +18,18 @@ INSTALLATION = {"nats-server": "go install github.com/nats-io/nats-server/v2@v2.
 WINDOW = 4000
 
 
-class NotFound(Exception):
-    """The program is not installed."""
+def _find(program):
+    return shutil.which(program, path=SEARCH_PATH)
 
 
-def find(program):
-    path = shutil.which(program, path=SEARCH_PATH)
-    if path is None:
-        raise NotFound(f"{program} is not installed; run: {INSTALLATION[program]}")
-    return path
-
-
-def version(program, *arguments):
-    try:
-        result = subprocess.run([program, *arguments], stdout=subprocess.PIPE,
-                                stderr=subprocess.STDOUT, text=True, timeout=30, check=False)
-    except OSError:
-        return None
-    number = re.search(r"\d+\.\d+\.\d+", result.stdout)
-    return number and number[0]
+def _note_version(context, program):
+    """Returns false if the program is not installed."""
+    if not _find(program):
+        context.note(f"{program} was not measured, because it is not installed. Run: {INSTALLATION[program]}")
+        return False
+    version = re.search(r"\d+\.\d+\.\d+", output_of(_find(program), "--version"))[0]
+    context.note(f"The version of {program} was {version}.")
+    return True
 
 
 # --- NATS JetStream
@@ -45,7 +37,7 @@ def version(program, *arguments):
 @contextlib.contextmanager
 def _nats_servers(context, count):
     """Yields the address of one of the servers. Clients need only one."""
-    program = find("nats-server")
+    program = _find("nats-server")
     addresses = new_addresses()
     clients = [next(addresses) for _ in range(count)]
     routes = [next(addresses) for _ in range(count)]
@@ -68,6 +60,8 @@ def _nats_servers(context, count):
 
 
 def nats(context):
+    if not _note_version(context, "nats-server"):
+        return
     program = context.program("tests/bench/peers/nats_load")
     messages = context.amount(512, 32) * MIB // RECORD
 
@@ -106,7 +100,7 @@ def nats(context):
 
 @contextlib.contextmanager
 def _redis_server(context, fsync):
-    program = find("redis-server")
+    program = _find("redis-server")
     address = unused_address()
     host, port = address.split(":")
     with context.scratch("redis") as directory:
@@ -119,6 +113,8 @@ def _redis_server(context, fsync):
 
 
 def redis(context):
+    if not _note_version(context, "redis-server"):
+        return
     program = context.program("tests/bench/peers/redis_load")
     messages = context.amount(512, 32) * MIB // RECORD
     for fsync in ("everysec", "always"):

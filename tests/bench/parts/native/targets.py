@@ -142,12 +142,6 @@ TARGETS = [
            "MiB"),
     Target("Footprint", "Memory of a broker with 2,000 partitions",
            value("conclave.broker_2000_partitions_mib"), "<=", 200, "MiB"),
-    Target("Kafka", "3 copies, replicated: times Kafka's throughput",
-           ratio("conclave.produce_rf3_replicated_1m_mb", "kafka.produce_rf3_mb"), ">=", 3),
-    Target("Kafka", "3 copies, fsync: times Kafka's throughput without sync",
-           ratio("conclave.produce_rf3_fsync_1m_mb", "kafka.produce_rf3_mb"), ">=", 1.5),
-    Target("Kafka", "Ack p50 at 1,000/s, replicated: share of Kafka's",
-           ratio("conclave.ack_replicated_1000_p50_us", "kafka.ack_1000_p50_us"), "<=", 0.5),
 ]
 
 

@@ -1,9 +1,7 @@
-#!/usr/bin/python3
 """Compacts 2 GiB with a million keys on one broker, twice.
 
 The first run kills the broker five times while it compacts under load, and compares the topic with
-a model. The second one measures the compactor and its effect on the latency of another topic. Build
-the three programs with Bazel first."""
+a model. The second one measures the compactor and its effect on the latency of another topic."""
 
 import glob
 import json
@@ -12,26 +10,24 @@ import random
 import re
 import signal
 import subprocess
-import sys
 import time
 import urllib.request
 from concurrent.futures import ThreadPoolExecutor
 
-ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "../.."))
-# The modules of the integration tests find the programs through these variables.
-os.environ.update(TEST_SRCDIR=ROOT, TEST_WORKSPACE="bazel-bin")
-sys.path.insert(0, os.path.join(ROOT, "tests/integration"))
-sys.dont_write_bytecode = True
-import compacting  # noqa: E402
-from conclave_cluster import CONCLAVE, Cluster  # noqa: E402
-from waiting import span, wait_until  # noqa: E402
+import compacting
+from cluster import started
+from conclave_cluster import CONCLAVE
+from context import MIB
+from processes import print_message, resident_mib
+from waiting import span, wait_until
 
 BROKER = "broker-1"
-KEYS = 1_000_000
 VALUE_BYTES = 512
-TOTAL_BYTES = 2 << 30
-KILLS = 5
 TIMEOUT_S = 900
+
+
+def total_bytes(cluster):
+    return cluster.context.amount(2048, 128) * MIB
 
 
 def value_at(offset):
@@ -40,12 +36,13 @@ def value_at(offset):
 
 def produce(cluster, topic, may_stop):
     """Sets all keys, and then sets or deletes random ones. Returns the offset of each live key."""
+    keys = cluster.context.amount(1_000_000, 50_000)
     model, draw, offset, sent = {}, random.Random(1), 0, 0
     with subprocess.Popen([CONCLAVE, "--bootstrap", cluster.bootstrap, "produce", topic, "--format",
                            "json"], stdin=subprocess.PIPE, text=True) as producer:
-        while sent < TOTAL_BYTES or not may_stop():
-            key = offset if offset < KEYS else draw.randrange(KEYS)
-            if offset >= KEYS and draw.random() < 0.05:
+        while sent < total_bytes(cluster) or not may_stop():
+            key = offset if offset < keys else draw.randrange(keys)
+            if offset >= keys and draw.random() < 0.05:
                 value = "null"
                 model.pop(key, None)
             else:
@@ -77,7 +74,7 @@ def compaction_state(directory):
 
 
 def kill_during_compaction(cluster, directory):
-    for _ in range(KILLS):
+    for _ in range(cluster.context.amount(5, 1)):
         span(random.uniform(1, 4))
         pid = cluster.node(BROKER)["pid"]
         wait_until(lambda: glob.glob(os.path.join(directory, "*.cleaned")),
@@ -89,8 +86,8 @@ def kill_during_compaction(cluster, directory):
 
 
 def create(cluster, topic, policy):
-    cluster.must("topic", "create", topic, "--partitions", 1, "--config",
-                 f"cleanup.policy={policy}", "--config", f"segment.bytes={64 << 20}")
+    cluster.create(topic, "--config", f"cleanup.policy={policy}", "--config", f"segment.bytes={64 * MIB}",
+                   partitions=1, copies=1)
     return compacting.log_directory(cluster, BROKER, topic)
 
 
@@ -106,7 +103,7 @@ def run_with_kills(cluster):
                and not state["tombstones"], "all records are compacted", TIMEOUT_S)
     live = len(model)
     compare(cluster, "killed", model)
-    print(f"{end:,} records, {KILLS} kills: the remaining {live:,} records equal the model")
+    cluster.context.note(f"After the kills, {live:,} of {end:,} records remained, and they equal the model.")
 
 
 def metric(node, name):
@@ -115,18 +112,18 @@ def metric(node, name):
 
 
 def latency(cluster):
-    ack = cluster.json("bench", "latency", "--topic", "latency", "--rate", 1000,
-                       "--records", 20_000, "--warm-up", 100)["ack_us"]
-    return ", ".join(f"{name} {ack[name] / 1000:.1f} ms" for name in ("p50", "p99", "max"))
+    p50, p99 = cluster.acks("latency", 1000, cluster.context.amount(20_000, 2000), "--warm-up", 100)
+    return {"acknowledgement p50, ms": p50, "acknowledgement p99, ms": p99}
 
 
-def measure(cluster):
+def measure_compactor(cluster):
+    context = cluster.context
     create(cluster, "latency", "delete")
     directory = create(cluster, "measured", "delete")
     _, end = produce(cluster, "measured", lambda: True)
-    print("acknowledgements without compaction:", latency(cluster))
+    context.add_all(latency(cluster), "without compaction: ")
     node = cluster.node(BROKER)
-    memory = [metric(node, "process_resident_memory_bytes")]
+    memory = [resident_mib(node["pid"])]
     start = time.monotonic()
     cluster.must("topic", "alter", "measured", "--allow-deletion", "--set", "cleanup.policy=compact",
                  "--set", "max.compaction.lag.ms=100")
@@ -134,19 +131,19 @@ def measure(cluster):
         during = pool.submit(latency, cluster)
         while compaction_state(directory).get("clean_end") != end:
             assert time.monotonic() - start < TIMEOUT_S, "compaction does not finish"
-            memory.append(metric(node, "process_resident_memory_bytes"))
+            memory.append(resident_mib(node["pid"]))
             span(0.5)
         seconds = time.monotonic() - start
-    print("acknowledgements during compaction: ", during.result())
     io = sum(metric(node, f"conclave_compaction_{kind}_bytes_total") for kind in ("read", "written"))
-    print(f"compaction took {seconds:.1f} s: {TOTAL_BYTES / seconds / 2**20:.0f} MiB/s of values, "
-          f"{io / seconds / 2**20:.0f} MiB/s read and written")
-    print(f"memory of the broker: {memory[0] / 2**20:.0f} MiB before, "
-          f"at most {max(memory) / 2**20:.0f} MiB during compaction")
+    context.add("without compaction: memory of the broker, MiB", memory[0])
+    context.add_all({**during.result(), "memory of the broker, MiB": max(memory),
+                     "compacted values, MiB/s": total_bytes(cluster) / seconds / MIB,
+                     "read and written, MiB/s": io / seconds / MIB}, "during compaction: ")
 
 
-if __name__ == "__main__":
-    for run in (run_with_kills, measure):
-        with Cluster(controllers=1, brokers=1, shards=None) as new_cluster:
-            compacting.check_logs_often(new_cluster, brokers=1)
-            run(new_cluster)
+def measure(context):
+    for what, step in (("with kills", run_with_kills), ("without kills", measure_compactor)):
+        print_message(f"compacting {what}")
+        with started(context, controllers=1, brokers=1) as cluster:
+            compacting.check_logs_often(cluster, brokers=1)
+            step(cluster)

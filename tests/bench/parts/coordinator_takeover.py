@@ -1,27 +1,19 @@
-#!/usr/bin/python3
 """Measures how long a group cannot commit after its coordinator was killed with SIGKILL.
 
 Each measurement starts a new cluster, commits offsets for 100 partitions, and kills the coordinator
-while commits continue. The pause includes the detection of the failure and the election. The exit
-code is 1 if a pause exceeds one second. Build the three programs with Bazel first."""
+while commits continue. The pause includes the detection of the failure and the election. The part
+fails if a pause exceeds one second."""
 
-import argparse
 import itertools
 import os
 import signal
-import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 
 import grpc
 
-ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "../.."))
-# The helpers of the integration tests find the programs through these variables.
-os.environ.update(TEST_SRCDIR=ROOT, TEST_WORKSPACE="bazel-bin")
-sys.path.insert(0, os.path.join(ROOT, "tests/integration"))
-sys.dont_write_bytecode = True
-from conclave_cluster import Cluster  # noqa: E402
-from reflection import Reflected  # noqa: E402
+from cluster import started
+from reflection import Reflected
 
 PARTITIONS = 100
 WRITERS = 8
@@ -63,10 +55,10 @@ class Group:
         os.kill(self._nodes[self._coordinator]["pid"], signal.SIGKILL)
 
 
-def measure(records):
+def pause_seconds(context, records):
     """Returns the seconds from the kill to the next successful commit."""
     commits = records // PARTITIONS
-    with Cluster(shards=None) as cluster, ThreadPoolExecutor(WRITERS) as writers:
+    with started(context) as cluster, ThreadPoolExecutor(WRITERS) as writers:
         cluster.must("topic", "create", "t", "--partitions", PARTITIONS)
         group = Group(cluster)
         list(writers.map(group.commit, range(1, commits)))
@@ -83,18 +75,8 @@ def measure(records):
         return pause
 
 
-def main():
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("records", type=int, nargs="*", default=[100_000, 1_000_000, 10_000_000],
-                        help="numbers of offset records (default: %(default)s)")
-    # Without this handler, the cluster would continue to run after SIGTERM.
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
-    pauses = []
-    for records in parser.parse_args().records:
-        pauses.append(measure(records))
-        print(f"{records:>12,} offset records: no commits for {pauses[-1]:.2f} s", flush=True)
-    return int(max(pauses) > LIMIT_S)
-
-
-if __name__ == "__main__":
-    sys.exit(main())
+def measure(context):
+    pauses = {f"pause with {records:,} offset records, s": pause_seconds(context, records)
+              for records in context.amount((100_000, 1_000_000, 10_000_000), (10_000,))}
+    context.add_all(pauses)
+    assert max(pauses.values()) <= LIMIT_S, f"a group could not commit for more than {LIMIT_S} s"

@@ -1,0 +1,1 @@
+"""The main comparison: the same client and the same loads for Conclave and for a warm Kafka."""
