@@ -79,8 +79,6 @@ def _measure_turn(context, variant, name, label, system):
     """Measures one load on one system, and returns the result in words."""
     load, on_volumes = LOADS[name], variant == "volumes"
     fills_disk = not load.rate and on_volumes
-    if not load.rate and not on_volumes:
-        context.settle(context.amount(2048, 256))
     options = _client_options(context, load, context.amount(15, 3) if fills_disk else context.amount(7, 2))
     # Kafka must first fill the page cache, or it would seem faster than its disk.
     figures = systems.measure_load(system, options + ["-warm-up", "5s"] * fills_disk, on_volumes)

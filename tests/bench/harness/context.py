@@ -78,8 +78,11 @@ class Context:
         more than the write itself.
 
         File systems use small free blocks first. Therefore this touches all free memory in blocks
-        smaller than a huge page, and `mib` MiB in huge pages."""
+        smaller than a huge page, and `mib` MiB in huge pages. That can take many seconds, so a
+        quick run only syncs."""
         os.sync()
+        if self.options.quick:
+            return
         bound = _available_mib() // 2
         mib = min(mib, bound)
         with _touched(min(_scattered_mib(), bound - mib), mmap.MADV_NOHUGEPAGE), \

@@ -39,7 +39,7 @@ def produce(cluster, topic, may_stop):
     keys = cluster.context.amount(1_000_000, 50_000)
     model, draw, offset, sent = {}, random.Random(1), 0, 0
     with subprocess.Popen([CONCLAVE, "--bootstrap", cluster.bootstrap, "produce", topic, "--format",
-                           "json"], stdin=subprocess.PIPE, text=True) as producer:
+                           "json"], stdin=subprocess.PIPE, stdout=subprocess.DEVNULL, text=True) as producer:
         while sent < total_bytes(cluster) or not may_stop():
             key = offset if offset < keys else draw.randrange(keys)
             if offset >= keys and draw.random() < 0.05:
