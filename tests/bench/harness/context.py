@@ -4,6 +4,7 @@ import contextlib
 import mmap
 import os
 import shutil
+import subprocess
 import tempfile
 import traceback
 
@@ -56,7 +57,7 @@ class Context:
         try:
             yield
         except Exception as error:
-            if not isinstance(error, (ProgramFailed, AssertionError)):
+            if not isinstance(error, (ProgramFailed, AssertionError, subprocess.TimeoutExpired)):
                 traceback.print_exc()
             self.has_failed = True
             self.note(f"**{what} has failed:** {error}")

@@ -33,10 +33,11 @@ def await_rest(cluster, condition):
 def add_broker(cluster):
     cluster.must("cluster", "add-broker", "--dir", cluster.dir)
     brokers = await_rest(cluster, lambda brokers: brokers[5]["replicas"] > 0)
-    shares = [brokers[5][key] / statistics.mean(broker[key] for broker in brokers.values()) for key in ("bytes", "leaders")]
+    shares = [brokers[5][key] / statistics.mean(broker[key] for broker in brokers.values())
+              for key in ("bytes", "leaders")]
     assert all(abs(share - 1) <= 0.15 for share in shares), f"the new broker did not get its share: {brokers}"
     cluster.context.add_all({"bytes, %": 100 * shares[0], "leaders, %": 100 * shares[1]},
-                            "the fifth broker has of its share of the ")
+                            "the fifth broker, of its fair share: ")
 
 
 def decommission(cluster):

@@ -38,7 +38,8 @@ def fill(cluster, partitions):
     for first in range(0, TOPICS, 100):
         names = [f"topic-{number}" for number in range(first, first + 100)]
         cluster.must("topic", "create", *names, "--partitions", partitions, "--timeout", "110")
-    wait_until(lambda: span(2) or cluster.cli("cluster", "health").returncode == 0, "the cluster is healthy", timeout=600)
+    wait_until(lambda: span(2) or cluster.cli("cluster", "health").returncode == 0, "the cluster is healthy",
+               timeout=600)
     cluster.must("bench", "produce", "--topic", "topic-0", "--records", 500, "--keys", 500)
     api = Api(cluster.console)
     for number in range(TOPICS):

@@ -58,6 +58,7 @@ def restart_follower(cluster):
 
 
 def metadata_index(node):
+    node.wait_for_log("metrics are at")
     url = re.search(r"metrics are at (\S+)", node.log())[1]
     with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(url) as page:
         text = page.read().decode()

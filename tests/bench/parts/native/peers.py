@@ -16,6 +16,8 @@ SEARCH_PATH = f"{os.path.expanduser('~/go/bin')}:{os.environ.get('PATH', '')}:/u
 INSTALLATION = {"nats-server": "go install github.com/nats-io/nats-server/v2@v2.15.3",
                 "redis-server": "apt-get install redis-server"}
 WINDOW = 4000
+# On an overloaded machine, an acknowledgement of NATS may never come, and nats_load then waits forever.
+NATS_TIMEOUT_S = 180
 
 
 def _find(program):
@@ -68,7 +70,8 @@ def nats(context):
     def load(what, server, replicas, streams, *arguments):
         return context.keep(what, run_json(
             program, "--server", server, "--replicas", replicas, "--streams", streams,
-            "--size", RECORD, "--warm-up", context.amount(1000, 300), *arguments))
+            "--size", RECORD, "--warm-up", context.amount(1000, 300), *arguments,
+            timeout=NATS_TIMEOUT_S))
 
     written = messages * RECORD // MIB
     with _nats_servers(context, 1) as server:
