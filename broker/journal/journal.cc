@@ -18,6 +18,9 @@ constexpr size_t kMaxFiles = 3;
 // A file has room for this many groups for each log in it. The segments of each log need a sync
 // before the file can be reused, so these syncs are few compared to those of the journal.
 constexpr uint64_t kGroupsPerLog = 16;
+// With this many bytes for each log, these syncs use the disk well, too. A larger file would only
+// take longer to fill with zeros.
+constexpr uint64_t kMostBytesPerLog = 256 << 10;
 constexpr size_t kZerosBytes = 256 << 10;
 // A file may not be larger than the free space of the disk divided by this number.
 constexpr uint64_t kMinFreeFiles = 32;
@@ -266,7 +269,8 @@ uint64_t Journal::WantedFileBytes() const {
     if (file->first_sequence == 0) continue;
     const uint64_t groups = file->last_sequence - file->first_sequence + 1;
     const uint64_t group_bytes = file->used_bytes / groups;
-    needed = std::max(needed, file->contents.logs() * kGroupsPerLog * group_bytes);
+    needed = std::max(
+        needed, file->contents.logs() * std::min(kGroupsPerLog * group_bytes, kMostBytesPerLog));
   }
   uint64_t bytes = options_.min_file_bytes;
   while (bytes < options_.max_file_bytes && bytes < needed) bytes *= 2;

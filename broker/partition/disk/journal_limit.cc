@@ -1,5 +1,7 @@
 #include "broker/partition/disk/journal_limit.h"
 
+#include <glog/logging.h>
+
 #include <algorithm>
 
 namespace conclave::broker {
@@ -9,6 +11,11 @@ namespace {
 // transfer of bytes: its own, or those that the segments write meanwhile.
 constexpr uint64_t kLargeWriteBytes = 128 << 10;
 constexpr int64_t kSlowWriteFactor = 4;
+// Below this time, producers would lose more by the syncs of segments than they could gain.
+constexpr Duration kSlowWrite = Duration::Milliseconds(5);
+// The disk is short of bandwidth if such writes take one in so many seconds. They need not take all
+// the time, because larger appends use their segments in any case.
+constexpr int64_t kShortageDivisor = 6;
 // Common cloud volumes allow about 40 KiB for each operation. With much smaller syncs of segments,
 // the operations are used up before the bandwidth.
 constexpr uint64_t kEfficientSyncBytes = 32 << 10;
@@ -32,7 +39,7 @@ void JournalLimit::JournalWritten(uint64_t bytes, MonotonicTime start, Monotonic
   const MutexLock lock(mutex_);
   const Duration took = end - start;
   fastest_write_ = std::min(fastest_write_, took);
-  if (bytes >= kLargeWriteBytes && took >= fastest_write_ * kSlowWriteFactor)
+  if (bytes >= kLargeWriteBytes && took >= std::max(fastest_write_ * kSlowWriteFactor, kSlowWrite))
     period_.transfer_time = period_.transfer_time + took;
 }
 
@@ -45,12 +52,17 @@ void JournalLimit::SegmentsSynced(uint64_t new_bytes) {
 void JournalLimit::JudgeJournal(MonotonicTime now) {
   const Duration length = now - period_.start;
   if (length < kJournalPeriod) return;
-  const bool is_short_of_bandwidth = period_.transfer_time * 2 >= length;
+  const bool is_short_of_bandwidth = period_.transfer_time * kShortageDivisor >= length;
   period_ = {now};
   if (!is_short_of_bandwidth || now < changed_at_ + journal_time_) return;
   // If the shortage is back at once, the journal is tried less often.
   const bool is_back = now < changed_at_ + journal_time_ + kShortestChoice;
   segments_time_ = is_back ? Doubled(segments_time_) : kShortestChoice;
+  if (!is_back) {
+    LOG(INFO)
+        << "a disk is short of bandwidth, so the broker syncs larger appends in their segments "
+           "instead of writing them to the journal, too. This can raise the latency";
+  }
   prefers_segments_ = true;
   changed_at_ = now;
 }
