@@ -35,6 +35,11 @@ uint64_t JournalLimit::MaxBytes(MonotonicTime now) {
   return prefers_segments_ ? kTinyBytes : usual_bytes_;
 }
 
+bool JournalLimit::IsShortOfBandwidth() {
+  const MutexLock lock(mutex_);
+  return prefers_segments_;
+}
+
 void JournalLimit::JournalWritten(uint64_t bytes, MonotonicTime start, MonotonicTime end) {
   const MutexLock lock(mutex_);
   const Duration took = end - start;

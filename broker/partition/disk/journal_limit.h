@@ -26,6 +26,9 @@ class JournalLimit {
   // Returns the limit for the next write to the journal, in bytes for each log.
   uint64_t MaxBytes(MonotonicTime now);
 
+  // Returns true if the last limit was kTinyBytes.
+  bool IsShortOfBandwidth();
+
   // Reports a write to the journal and its sync.
   void JournalWritten(uint64_t bytes, MonotonicTime start, MonotonicTime end);
   // Reports a sync of segments for which producers have waited.

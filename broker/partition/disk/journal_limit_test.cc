@@ -56,6 +56,7 @@ TEST_F(JournalLimitTest, ADiskThatIsMostlyIdleKeepsTheJournal) {
 TEST_F(JournalLimitTest, ADiskThatIsShortOfBandwidthUsesTheSegments) {
   EXPECT_LE(UseJournal(1 << 20, /*ms=*/25), 1);
   EXPECT_EQ(limit_.MaxBytes(now_), JournalLimit::kTinyBytes);
+  EXPECT_TRUE(limit_.IsShortOfBandwidth());
 }
 
 TEST_F(JournalLimitTest, TheJournalGetsItsTurnLessAndLessOften) {

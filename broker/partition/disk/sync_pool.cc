@@ -13,6 +13,9 @@ namespace {
 // If a batch of syncs runs for longer than this, a second batch may start beside it. A second
 // one needs its own commit of the file system's journal.
 constexpr std::chrono::milliseconds kLongBatch = SyncBatch::kLongTime;
+// The same for a disk that is short of bandwidth. Batches beside each other would all end at the
+// same time, and the disk would then be idle until the producers have sent more.
+constexpr std::chrono::milliseconds kLongBatchOfBusyDisk(2000);
 
 }  // namespace
 
@@ -119,7 +122,8 @@ void SyncPool::Work(int number) {
 
 void SyncPool::StartBatch() {
   ++running_batches_;
-  next_batch_at_ = std::chrono::steady_clock::now() + kLongBatch;
+  next_batch_at_ = std::chrono::steady_clock::now() +
+                   (journal_limit_.IsShortOfBandwidth() ? kLongBatchOfBusyDisk : kLongBatch);
   const size_t helpers = syncs_.size() / kSyncsPerThread;
   const auto batch = std::make_shared<SyncBatch>(std::exchange(syncs_, {}), journal_limit_);
   help_wanted_.insert(help_wanted_.end(), helpers, batch);
