@@ -180,6 +180,20 @@ TEST_F(ProducerTest, ErrorsUseTheProgramsNameOfTheTimeout) {
   EXPECT_NE(message.find("3000 ms (--patience)"), std::string::npos) << message;
 }
 
+TEST_F(ProducerTest, FollowsANewLeaderSoonAlthoughTheOldOneNeverAnswers) {
+  cluster_.world().CreateTopic("t", 1);
+  Make();
+  SendSlowly(0, 1);
+  ASSERT_TRUE(Done(1));
+  cluster_.wire().CutBothWays(FakeCluster::NameOf(1), FakeCluster::kClient);
+  ASSERT_TRUE(Send("r1").ok());
+  cluster_.RunFor(Duration::Milliseconds(1750));
+  cluster_.world().MoveLeader("t", 0, 2);
+  EXPECT_TRUE(
+      cluster_.RunUntil([&] { return deliveries_.contains("r1"); }, Duration::Milliseconds(400)));
+  EXPECT_EQ(cluster_.world().At("t", 0).Values(), Numbered(0, 2));
+}
+
 TEST_F(ProducerTest, LostAnswersUntilTheTimeoutCauseAnUnknownOutcomeAndANewEpoch) {
   cluster_.world().CreateTopic("t", 1);
   options_.delivery_timeout = Duration::Seconds(5);

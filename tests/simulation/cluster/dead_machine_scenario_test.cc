@@ -12,7 +12,8 @@
 namespace conclave::cluster_sim {
 namespace {
 
-constexpr int kPartitions = 3;
+// Each of the three brokers leads one partition.
+constexpr int kSpreadPartitions = 3;
 
 class DeadMachineScenario : public Scenario {
  protected:
@@ -20,7 +21,7 @@ class DeadMachineScenario : public Scenario {
       : Scenario(options) {}
 
   void SetUp() override {
-    ASSERT_EQ(cluster_.CreateTopic("t", kPartitions, 3), "");
+    ASSERT_EQ(cluster_.CreateTopic("t", kSpreadPartitions, 3), "");
     victim_ = cluster_.LeaderOf("t", 0);
     SendAndWait(victim_, "before");
     // Brokers are witnesses only after a session timeout. The rest varies the phases of all timers.
@@ -55,7 +56,7 @@ class DeadMachineScenario : public Scenario {
   int64_t MillisecondsToRecover() {
     EXPECT_TRUE(cluster_.RunUntil(kTimeout, [this] { return OtherLeader(0) >= 0; }));
     EXPECT_FALSE(HasLease(victim_, 0)) << "two brokers answer as the leader";
-    for (int partition = 0; partition < kPartitions; ++partition) {
+    for (int partition = 0; partition < kSpreadPartitions; ++partition) {
       EXPECT_TRUE(cluster_.RunUntil(kTimeout, [&] { return OtherLeader(partition) >= 0; }));
       ++open_;
       cluster_.Produce(OtherLeader(partition), "t", partition, {"after"}, v1::ACKS_ALL, kTimeout,
@@ -119,6 +120,8 @@ TEST_P(DeadMachineScenario, APauseOfAllNodesTogetherCausesNoElection) {
   for (int node = 0; node < kFirstBroker; ++node) plane().Resume(node);
   cluster_.RunFor(Duration::Milliseconds(400));
   plane().Resume(victim_);
+  ASSERT_TRUE(cluster_.RunUntil(Duration::Seconds(1), [this] { return HasLease(victim_, 0); }));
+  ExpectLeaseHoldsFor(Duration::Seconds(10));
   ExpectWholeAndNothingLost();
   EXPECT_EQ(cluster_.StateOf("t", 0)->leader_epoch, epoch);
 }
