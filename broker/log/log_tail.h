@@ -49,7 +49,7 @@ class TailBudget {
 
   MemoryShare memory_;
   int ticks_ = 0;
-  // So many entries at the front of `order_` are at least kTicksToKeep old at the next check.
+  // The number of entries at the front of `order_` that were there at the last check of Tick().
   size_t old_entries_ = 0;
   uint64_t last_tail_ = 0;
   std::map<uint64_t, LogTail*> tails_;

@@ -13,8 +13,8 @@ constexpr uint64_t kLargeWriteBytes = 128 << 10;
 constexpr int64_t kSlowWriteFactor = 4;
 // Below this time, producers would lose more by the syncs of segments than they could gain.
 constexpr Duration kSlowWrite = Duration::Milliseconds(5);
-// The disk is short of bandwidth if such writes take one in so many seconds. They need not take all
-// the time, because larger appends use their segments in any case.
+// The disk is short of bandwidth if such writes take at least 1/6 of the time. They need not take
+// all of it, because larger appends use their segments in any case.
 constexpr int64_t kShortageDivisor = 6;
 // Common cloud volumes allow about 40 KiB for each operation. With much smaller syncs of segments,
 // the operations are used up before the bandwidth.

@@ -32,7 +32,7 @@ namespace conclave::broker {
 // - Syncs with low priority run one after the other, with pauses in which the disk serves others.
 class SyncPool : public SyncRunner {
  public:
-  // A batch gets a further thread for each so many syncs.
+  // A batch gets one more thread for every four syncs.
   static constexpr size_t kSyncsPerThread = 4;
 
   explicit SyncPool(int threads);
@@ -70,7 +70,7 @@ class SyncPool : public SyncRunner {
   Jobs syncs_ ABSL_GUARDED_BY(mutex_);
   // Each running batch is here once for each further thread that it can use.
   std::deque<std::shared_ptr<SyncBatch>> help_wanted_ ABSL_GUARDED_BY(mutex_);
-  // The number of threads that may still help. Two threads always stay free for other work.
+  // The number of threads that may still help. Helpers leave two threads for batches and tasks.
   int free_helpers_ ABSL_GUARDED_BY(mutex_);
   Jobs low_priority_ ABSL_GUARDED_BY(mutex_);
   bool low_priority_running_ ABSL_GUARDED_BY(mutex_) = false;

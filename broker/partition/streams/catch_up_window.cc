@@ -6,20 +6,13 @@
 
 namespace conclave::broker {
 
-size_t CatchUpWindow::Sent(const PartitionId& id, Offset end, size_t bytes,
-                           uint64_t appended_bytes) {
+void CatchUpWindow::Sent(const PartitionId& id, Offset end, size_t bytes, uint64_t appended_bytes) {
   uint64_t& matched = matched_.try_emplace(id, appended_bytes).first->second;
   const size_t free = std::min<uint64_t>(bytes, appended_bytes - matched);
   matched += free;
   unsynced_[id].push_back({end, bytes, bytes - free});
   counted_bytes_ += bytes - free;
   unsynced_bytes_ += bytes;
-  return bytes - free;
-}
-
-uint64_t CatchUpWindow::NewBytes(const PartitionId& id, uint64_t appended_bytes) const {
-  const auto matched = matched_.find(id);
-  return matched == matched_.end() ? 0 : appended_bytes - matched->second;
 }
 
 void CatchUpWindow::Synced(const PartitionId& id, Offset durable) {

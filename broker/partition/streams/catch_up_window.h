@@ -31,11 +31,8 @@ class CatchUpWindow {
     return counted_bytes_ < max_bytes_ && unsynced_bytes_ < kMaxGrowth * max_bytes_;
   }
   // Reports that `bytes` bytes of records, which end before offset `end`, were sent.
-  // `appended_bytes` is the total that has been appended to the leader's log so far. Returns how
-  // many of the bytes exceed NewBytes().
-  size_t Sent(const PartitionId& id, Offset end, size_t bytes, uint64_t appended_bytes = 0);
-  // Returns how many bytes producers have appended during the copy, less those that were sent.
-  uint64_t NewBytes(const PartitionId& id, uint64_t appended_bytes) const;
+  // `appended_bytes` is the total that has been appended to the leader's log so far.
+  void Sent(const PartitionId& id, Offset end, size_t bytes, uint64_t appended_bytes = 0);
   // Reports that the follower has synced the partition up to `durable`.
   void Synced(const PartitionId& id, Offset durable);
   // Call this when the fetch session of a partition ends, or when a new one begins.

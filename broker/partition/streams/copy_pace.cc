@@ -10,7 +10,7 @@ constexpr double kIncrease = 1.15;
 constexpr double kDecrease = 0.6;
 // The first limit of a broker without producers, in bytes per second.
 constexpr double kRateWithoutProducers = 512 << 20;
-// A copy that could not use its rate may make up for this time.
+// Unused allowance is kept for this long.
 constexpr double kBurstSeconds = 0.1;
 // The disks still write a copy for a moment after it was sent.
 constexpr Duration kCopyMemory = Duration::Seconds(1);
@@ -38,6 +38,7 @@ size_t CopyPace::Allowance(MonotonicTime now) {
   const Duration passed = std::max(now - filled_at_, Duration());
   filled_at_ = filled_at_ + passed;
   allowance_ = std::min(allowance_ + rate_ * passed.seconds(), rate_ * kBurstSeconds);
+  has_limited_ = has_limited_ || allowance_ < 1;
   return static_cast<size_t>(std::max(allowance_, 0.0));
 }
 
@@ -79,6 +80,7 @@ void CopyPace::Advance(MonotonicTime now) {
   rate_ = std::max(NextRate(now), floor_);
   period_start_ = now;
   sent_in_period_ = 0;
+  has_limited_ = false;
   is_receiver_delayed_ = false;
 }
 
@@ -89,8 +91,9 @@ double CopyPace::NextRate(MonotonicTime now) {
     return std::min(rate_, used) * kDecrease;
   }
   if (now >= has_producers_until_) return std::max(kRateWithoutProducers, used * 2);
+  if (has_limited_ || used * 2 > rate_) return rate_ * kIncrease;
   // A limit far above the real speed would let the next copy begin too fast.
-  return std::min(rate_ * kIncrease, std::max(used, floor_) * 2);
+  return rate_ / kIncrease;
 }
 
 }  // namespace conclave::broker

@@ -11,10 +11,10 @@
 
 namespace conclave::broker {
 
-// Limits how fast a broker sends old records to replicas outside the ISR, so that moves and
-// followers that catch up yield to producers (docs/decisions/0078-copies-yield.md). The limit falls
-// while the producers of this broker or of a receiving broker are delayed, but never below a floor.
-// Otherwise it grows without end.
+// Limits how fast a broker sends old records to replicas outside the ISR. Such a copy belongs to a
+// reassignment, or to a follower that catches up (docs/decisions/0078-copies-yield.md). The limit
+// falls while the producers of this broker or of a receiving broker are delayed, but never below a
+// floor. Otherwise it grows without end.
 //
 // All shards of a broker share one object. It has no I/O. Thread-safe.
 class CopyPace {
@@ -62,8 +62,10 @@ class CopyPace {
   MonotonicTime filled_at_ ABSL_GUARDED_BY(mutex_);
   MonotonicTime period_start_ ABSL_GUARDED_BY(mutex_);
   uint64_t sent_in_period_ ABSL_GUARDED_BY(mutex_) = 0;
+  // True if a copy has had to wait in this period.
+  bool has_limited_ ABSL_GUARDED_BY(mutex_) = false;
   bool is_receiver_delayed_ ABSL_GUARDED_BY(mutex_) = false;
-  // A copy and producers still count for a while after their last sign.
+  // Until these times, the broker assumes that a copy is running, and that it has producers.
   MonotonicTime copies_until_ ABSL_GUARDED_BY(mutex_);
   MonotonicTime has_producers_until_ ABSL_GUARDED_BY(mutex_);
   Duration slowdown_time_ ABSL_GUARDED_BY(mutex_);

@@ -201,6 +201,7 @@ void FollowerStream::Answer(const PartitionId& id, const v1::FollowerPosition& p
     sessions_[id] = {FetchSession(position.session()), Offset()};
     catch_up_.Forget(id);
     throttle_.Forget(id);
+    paced_.Forget(id);
     ForgetReads(id);
     return scheduler_.Start(id);
   }
@@ -249,6 +250,7 @@ void FollowerStream::EndSession(const PartitionId& id) {
   scheduler_.Stop(id);
   catch_up_.Forget(id);
   throttle_.Forget(id);
+  paced_.Forget(id);
   ForgetReads(id);
 }
 
@@ -336,9 +338,9 @@ size_t FollowerStream::AddPartition(const PartitionId& id, size_t max_bytes,
   session->sent_log_start = current.log_start;
   const size_t bytes = read.batches.size();
   if (bytes > 0 && !leader->InIsr(*follower_)) {
-    const size_t old_bytes = catch_up_.Sent(id, read.next_offset, bytes, replica->appended_bytes());
+    catch_up_.Sent(id, read.next_offset, bytes, replica->appended_bytes());
     last_copy_ = Now();
-    context_.pace.Sent(leader->HasMinimumIsr() ? old_bytes : 0, *last_copy_);
+    if (IsPaced(*leader)) paced_.Sent(id, bytes, replica->appended_bytes(), *last_copy_);
     throttle_.Sent(id, bytes);
     catch_up_left_ -= std::min(catch_up_left_, bytes);
   }
@@ -378,7 +380,9 @@ size_t FollowerStream::AllowanceOfCopy(const Replica& replica) {
     throttle_.Forget(replica.id());
     return SIZE_MAX;
   }
-  const size_t allowance = std::min(AllowanceOfMove(replica), AllowanceOfPace(replica));
+  size_t allowance = AllowanceOfMove(replica);
+  if (IsPaced(*replica.leader()))
+    allowance = std::min(allowance, paced_.Allowance(replica.id(), replica.appended_bytes(), Now()));
   if (allowance > 0) return allowance;
   throttle_.Wait(replica.id());
   if (throttle_timer_) return 0;
@@ -397,12 +401,9 @@ size_t FollowerStream::AllowanceOfMove(const Replica& replica) {
   return SIZE_MAX;
 }
 
-size_t FollowerStream::AllowanceOfPace(const Replica& replica) {
+bool FollowerStream::IsPaced(const LeaderReplica& leader) const {
   // Below its minimum, the partition refuses records until the copy is complete.
-  if (!replica.leader()->HasMinimumIsr()) return SIZE_MAX;
-  // New records come on top of the limit, so a copy catches up however busy its partition is.
-  return context_.pace.Allowance(Now()) +
-         catch_up_.NewBytes(replica.id(), replica.appended_bytes());
+  return leader.HasMinimumIsr() && !leader.IsAwaited(*follower_);
 }
 
 void FollowerStream::OnReadReady(const PartitionId& id) {

@@ -26,6 +26,7 @@
 #include "common/network/rpc/replication_payloads.h"
 #include "common/network/rpc/server.h"
 #include "conclave/v1/replication.pb.h"
+#include "broker/partition/streams/paced_copies.h"
 
 namespace conclave::broker {
 
@@ -133,7 +134,8 @@ class FollowerStream : private MessageHandler<v1::FollowerMessage> {
   // again later.
   size_t AllowanceOfCopy(const Replica& replica);
   size_t AllowanceOfMove(const Replica& replica);
-  size_t AllowanceOfPace(const Replica& replica);
+  // Returns true if the CopyPace applies to the copy.
+  bool IsPaced(const replication::LeaderReplica& leader) const;
   void OnReadReady(const PartitionId& id);
   void ForgetReads(const PartitionId& id);
   void AddHighWatermark(const PartitionId& id, LeaderMessage& message);
@@ -158,6 +160,7 @@ class FollowerStream : private MessageHandler<v1::FollowerMessage> {
   CatchUpWindow catch_up_;
   MoveLimits limits_;
   CopyThrottle throttle_;
+  PacedCopies paced_{context_.pace};
   std::optional<TimerId> throttle_timer_;
   FollowerReads in_sync_reads_;
   FollowerReads catch_up_reads_;

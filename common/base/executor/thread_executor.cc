@@ -135,7 +135,11 @@ class ThreadExecutor::Impl : public std::enable_shared_from_this<Impl> {
         waiting_.pop_back();
         for (const auto& other : waiting_) other->WakeIfNeeded();
         waiting_.clear();
-        next->RunOnLentThread(*this, deadline_);
+        if (next->options_.group_has_lent_thread == nullptr) {
+          next->RunOnLentThread(*this, deadline_);
+        } else {
+          next->WakeIfNeeded();
+        }
       }
       deadline_ = MonotonicTime::Never();
     }

@@ -31,6 +31,8 @@ class ThreadExecutor : public Executor {
     // For executors that should work in parallel, and get their tasks from the same threads. All of
     // them have the same flag here, which is true while one of them has a lent thread. The others
     // then take none. Neither does an executor that has been busy for a tenth of the recent time.
+    // They never take a thread that comes from another executor, because that executor may need it
+    // while a task of the group blocks.
     std::shared_ptr<std::atomic<bool>> group_has_lent_thread = nullptr;
   };
 

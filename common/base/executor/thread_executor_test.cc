@@ -335,6 +335,12 @@ TEST_F(ThreadExecutorTest, AGroupTakesOneLentThreadAndOnlyForAnExecutorThatIsMos
   EXPECT_FALSE(RunsOnThisThread(executor));
   *has_lent_thread = false;
   LetRest(executor);
+  ThreadExecutor other(clock, {.takes_lent_threads = true});
+  LetRest(other);
+  std::promise<std::thread::id> visitor;
+  Offer(other, [&] { Offer(executor, [&] { visitor.set_value(std::this_thread::get_id()); }); });
+  EXPECT_NE(visitor.get_future().get(), std::this_thread::get_id());
+  LetRest(executor);
   Offer(executor, [&] { clock.Advance(); });
   EXPECT_FALSE(RunsOnThisThread(executor));
 }

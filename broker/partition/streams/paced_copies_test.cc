@@ -1,0 +1,53 @@
+#include "broker/partition/streams/paced_copies.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <cstdint>
+
+namespace conclave::broker {
+namespace {
+
+constexpr size_t kLargeBatch = 1 << 20;
+
+PartitionId Id(int32_t partition) { return {TopicId::FromRandom(1, 2), PartitionIndex(partition)}; }
+
+class PacedCopiesTest : public testing::Test {
+ protected:
+  // Copies old batches of partition 0 for some seconds, while a receiver's producers are delayed.
+  // The partition gets `new_bytes` every 10 ms. Returns the number of batches.
+  int Copy(int seconds, uint64_t new_bytes) {
+    int batches = 0;
+    for (int step = 0; step < seconds * 100; ++step) {
+      now_ = now_ + Duration::Milliseconds(10);
+      pace_.ReceiverIsDelayed(now_);
+      appended_ += new_bytes;
+      for (; copies_.Allowance(Id(0), appended_, now_) > 0; ++batches)
+        copies_.Sent(Id(0), kLargeBatch, appended_, now_);
+    }
+    return batches;
+  }
+
+  MonotonicTime now_;
+  uint64_t appended_ = 0;
+  CopyPace pace_;
+  PacedCopies copies_{pace_};
+};
+
+TEST_F(PacedCopiesTest, TinyNewRecordsDoNotReleaseLargeOldBatches) {
+  EXPECT_NEAR(Copy(10, /*new_bytes=*/100), 80, 3);
+}
+
+TEST_F(PacedCopiesTest, NewRecordsComeOnTopOfTheLimit) {
+  EXPECT_NEAR(Copy(10, /*new_bytes=*/kLargeBatch), 1080, 3);
+}
+
+TEST_F(PacedCopiesTest, ASmallCopyDoesNotWaitForALargeOne) {
+  Copy(1, /*new_bytes=*/100);
+  EXPECT_EQ(copies_.Allowance(Id(1), 0, now_), 0u);
+  Copy(1, /*new_bytes=*/100);
+  EXPECT_EQ(pace_.Allowance(now_), 0u);
+  EXPECT_GT(copies_.Allowance(Id(1), 0, now_), 0u);
+}
+
+}  // namespace
+}  // namespace conclave::broker
