@@ -33,7 +33,7 @@ void LeadershipLease::SetContact(const ContactLease& contact) {
 
 bool LeadershipLease::IsConfirmed(const replication::LeaderReplica& leader) const {
   const MonotonicTime now = Now();
-  // No confirmation is recent enough without contact, so only a leader that needs none remains.
+  // Without a contact lease, no confirmation counts. A leader without followers needs none.
   const MonotonicTime since = now < contact_.ends_at() ? now - timeout_ : MonotonicTime::Never();
   return IsConfirmedSince(since) || leader.WasFollowedSince(since);
 }

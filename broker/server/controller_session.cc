@@ -2,6 +2,7 @@
 
 #include <glog/logging.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "common/base/error/error.h"
@@ -113,6 +114,14 @@ void ControllerSession::OnMessage(v1::BrokerHeartbeatReply reply) {
     answered_sent_at_ = unanswered_.front();
     unanswered_.pop_front();
   }
+  // With rarer heartbeats, the controller would suspect this broker again and again.
+  const Duration longest = Duration::Milliseconds(reply.silence_limit_ms()) / 4;
+  const Duration interval = longest > Duration() ? std::min(options_.heartbeat_interval, longest)
+                                                 : options_.heartbeat_interval;
+  if (std::exchange(interval_, interval) > interval) {
+    executor_.Cancel(heartbeat_timer_);
+    ScheduleHeartbeat();
+  }
   events_.on_reply(reply);
 }
 
@@ -188,7 +197,7 @@ void ControllerSession::SendHeartbeat() {
 }
 
 void ControllerSession::ScheduleHeartbeat() {
-  executor_.PostAfter(options_.heartbeat_interval, [this] {
+  heartbeat_timer_ = executor_.PostAfter(interval_, [this] {
     SendHeartbeat();
     ScheduleHeartbeat();
   });

@@ -118,6 +118,9 @@ class ControllerSession : private SessionStream::Handler {
   bool ready_ = false;
   bool wants_shutdown_ = false;
   std::set<BrokerId> unreachable_brokers_;
+  // The heartbeat interval in use. The silence limit of the controller may shorten it.
+  Duration interval_ = options_.heartbeat_interval;
+  TimerId heartbeat_timer_;
 };
 
 }  // namespace conclave::broker

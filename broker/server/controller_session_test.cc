@@ -92,6 +92,17 @@ TEST_F(ControllerSessionTest, RegistersAndSendsHeartbeats) {
   EXPECT_EQ(c1_.session.opened, 1);
 }
 
+TEST_F(ControllerSessionTest, SendsFourHeartbeatsWithinTheSilenceLimit) {
+  c1_.session.on_message = [this] {
+    v1::BrokerHeartbeatReply reply;
+    reply.set_silence_limit_ms(400);
+    c1_.session.Send(reply);
+  };
+  session_->Start();
+  scheduler_.RunFor(Duration::Milliseconds(1050));
+  EXPECT_EQ(c1_.session.received.size(), 11u);
+}
+
 TEST_F(ControllerSessionTest, RegistersAgainIfTheRegistrationIsInvalid) {
   session_->Start();
   scheduler_.RunFor(Duration::Seconds(1));

@@ -73,7 +73,7 @@ void ContactService::WatchSuspects() {
   for (const BrokerId suspect : witness_.TakeDue(Now())) {
     events_.measure(suspect, [this, suspect](Witness::Traffic traffic) {
       if (witness_.OnTraffic(suspect, traffic, Now())) {
-        LOG(WARNING) << "the active controller misses the heartbeats of broker " << suspect
+        LOG(WARNING) << "the active controller gets no heartbeats from broker " << suspect
                      << ", and this broker confirms that it does not hear from it either";
         events_.on_confirmed();
       }

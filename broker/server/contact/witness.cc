@@ -30,7 +30,8 @@ void Witness::OnReply(const v1::BrokerHeartbeatReply& reply, MonotonicTime now) 
   for (const v1::Suspicion& suspicion : reply.suspicions()) {
     const BrokerId id(suspicion.broker_id());
     Suspect& suspect = suspects_[id];
-    // A wait after the confirmation means that the controller has heard from the suspect since.
+    // If `wait_ms` is positive after a confirmation, the controller has heard from the suspect
+    // since.
     const auto known = before.find(id);
     if (known != before.end() && !(known->second.is_confirmed && suspicion.wait_ms() > 0)) {
       suspect = std::move(known->second);

@@ -185,7 +185,9 @@ const SettingsSchema& BrokerSettings() {
                          "The rack of the broker. The replicas of a partition are placed on "
                          "different racks if possible."),
             MillisecondsSetting("broker.heartbeat.interval.ms", 500, 10, 600000,
-                                "How often the broker sends a heartbeat to the active controller."),
+                                "How often the broker sends a heartbeat to the active controller. "
+                                "From feature level 4 on, it sends at least 12 in each session "
+                                "timeout, or two a second if that is fewer."),
             Live(kBrokers, MillisecondsSetting(
                                "replica.lag.time.max.ms", 10000, 100, 3600000,
                                "A leader removes a follower that has not caught up for this long "

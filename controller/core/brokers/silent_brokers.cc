@@ -56,7 +56,8 @@ void SilentBrokers::FillReply(BrokerId broker, Duration quorum_silence, Monotoni
                               v1::BrokerHeartbeatReply& reply) const {
   if (limit_ == Duration()) return;
   reply.set_silence_limit_ms(limit_.milliseconds());
-  // The commit index would not make the broker wait for the batch that fences it.
+  // A broker gets no lease while the batch that fences it is uncommitted. The commit index in the
+  // reply would not show the broker that its metadata is old.
   const auto removed = removed_at_.find(broker);
   const bool is_being_fenced =
       removed != removed_at_.end() && removed->second.value() > reply.commit_index();

@@ -27,6 +27,7 @@ void SettingsWorkload::ChangeBrokers() {
       {"replica.lag.time.max.ms", Between(2'000, 10'000)},
       {"log.retention.check.interval.ms", Between(300, 5'000)},
       {"log.cleaner.backoff.ms", Between(300, 1'500)},
+      {"replica.copy.min.bytes.per.second", Between(1024, 100'000)},
       {"log.cleaner.io.max.bytes.per.second", Between(10'000, 100'000)},
       {"group.initial.rebalance.delay.ms", Between(0, 3'000)},
       {"file.delete.delay.ms", Between(60'000, 120'000)}};
