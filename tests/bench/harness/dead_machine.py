@@ -138,7 +138,8 @@ class _Machines:
 
     def limit_link(self, machine):
         """Limits both directions to 8 Mbit/s, with a queue of 300 ms."""
-        for namespace, device in ((self._hub, f"port{machine}"), (self._namespace(machine), "eth0")):
+        ends = {self._hub: f"port{machine}", self._namespace(machine): "eth0"}
+        for namespace, device in ends.items():
             _run("tc", "-n", namespace, "qdisc", "add", "dev", device, "root", "tbf", "rate",
                  "8mbit", "burst", "32k", "latency", "300ms")
 
