@@ -9,7 +9,7 @@ namespace {
 
 constexpr size_t kLargeBatch = 1 << 20;
 
-PartitionId Id(int32_t partition) { return {TopicId::FromRandom(1, 2), PartitionIndex(partition)}; }
+PartitionId PacedId(int32_t partition) { return {TopicId::FromRandom(1, 2), PartitionIndex(partition)}; }
 
 class PacedCopiesTest : public testing::Test {
  protected:
@@ -21,8 +21,8 @@ class PacedCopiesTest : public testing::Test {
       now_ = now_ + Duration::Milliseconds(10);
       pace_.ReceiverIsDelayed(now_);
       appended_ += new_bytes;
-      for (; copies_.Allowance(Id(0), appended_, now_) > 0; ++batches)
-        copies_.Sent(Id(0), kLargeBatch, appended_, now_);
+      for (; copies_.Allowance(PacedId(0), appended_, now_) > 0; ++batches)
+        copies_.Sent(PacedId(0), kLargeBatch, appended_, now_);
     }
     return batches;
   }
@@ -43,10 +43,10 @@ TEST_F(PacedCopiesTest, NewRecordsComeOnTopOfTheLimit) {
 
 TEST_F(PacedCopiesTest, ASmallCopyDoesNotWaitForALargeOne) {
   Copy(1, /*new_bytes=*/100);
-  EXPECT_EQ(copies_.Allowance(Id(1), 0, now_), 0u);
+  EXPECT_EQ(copies_.Allowance(PacedId(1), 0, now_), 0u);
   Copy(1, /*new_bytes=*/100);
   EXPECT_EQ(pace_.Allowance(now_), 0u);
-  EXPECT_GT(copies_.Allowance(Id(1), 0, now_), 0u);
+  EXPECT_GT(copies_.Allowance(PacedId(1), 0, now_), 0u);
 }
 
 }  // namespace

@@ -11,7 +11,8 @@ def inject(fault):
     broker = fault.take("broker")
     of_cluster = {"compression.type": random.choice(["uncompressed", "gzip", "snappy", "lz4", "zstd"]),
                   "log.segment.bytes": "64KiB", "log.retention.ms": "30d", "broker.session.timeout.ms": "8s"}
-    of_broker = {"replica.lag.time.max.ms": "5s", "kafka.buffer.bytes": "64MiB", "log.level": "debug"}
+    of_broker = {"replica.lag.time.max.ms": "5s", "kafka.buffer.bytes": "64MiB", "log.level": "debug",
+                 "replica.copy.min.bytes.per.second": "256KiB"}
     targets = [([], of_cluster), (["--broker", broker.id], of_broker)]
     with fault.planned(f"Settings of the cluster and of {broker} change: {of_cluster | of_broker}."):
         for options, settings in targets:

@@ -2,22 +2,19 @@
 
 Three machines have a controller and a broker each. A machine is a network namespace, and a bridge
 in a fourth namespace connects them with the clients. A machine whose link is down sends no TCP
-reset, like one that has lost power. This needs root, `ip` and `tc`.
+reset, like one that has lost power. This needs root, `ip` and `tc`."""
 
-Usage: dead_machine.py PROGRAMS_DIR [--repeats N] [--overload-seconds N] [--only NAME]
-"""
-
-import argparse
 import contextlib
 import json
 import os
 import random
 import signal
-import statistics
 import subprocess
 import sys
 import tempfile
 import time
+
+from processes import print_message
 
 MACHINES = (1, 2, 3)
 TOPIC = "t"
@@ -197,14 +194,12 @@ def _outage_seconds(programs_dir, has_active_controller, kills):
     return round(max(ends) - died_at, 3)
 
 
-def _outages(programs_dir, repeats, has_active_controller, kills=False):
-    seconds = [_outage_seconds(programs_dir, has_active_controller, kills) for _ in range(repeats)]
-    return {"median_seconds": round(statistics.median(seconds), 3), "seconds": sorted(seconds)}
-
-
-def _false_elections(programs_dir, fault, **load):
-    _, gaps, elections = _under_load(programs_dir, fault, **load)
-    return {"elections": elections, "longest_gap_ms": max((gap["ms"] for gap in gaps), default=0)}
+def _expect_no_election(context, name, fault, **load):
+    print_message(f"false-elections: {name}")
+    _, gaps, elections = _under_load(context.versions.directory, fault, **load)
+    context.add_all({"elections": elections,
+                     "longest pause above 200 ms, ms": max((gap["ms"] for gap in gaps), default=0)}, f"{name}: ")
+    assert elections == 0, f"{name} has caused {elections} elections"
 
 
 def _pause(machines, repeats):
@@ -229,31 +224,18 @@ def _overload(machines, seconds):
         burner.kill()
 
 
-def measure(programs_dir, repeats, overload_seconds=600, only=None):
-    """Returns the results of all cases by name, or of those in `only`.
-
-    `programs_dir` contains conclave, conclave-broker and conclave-controller. A case with a dead
-    machine has `median_seconds` and `seconds`. The other cases have `elections`, which must be 0,
-    and `longest_gap_ms`, which is 0 if no gap has reached 200 ms.
-    """
-    cases = {
-        "link_down": lambda: _outages(programs_dir, repeats, False),
-        "link_down_with_active_controller": lambda: _outages(programs_dir, repeats, True),
-        "killed_with_active_controller": lambda: _outages(programs_dir, repeats, True, kills=True),
-        "pauses": lambda: _false_elections(programs_dir, lambda m: _pause(m, repeats)),
-        # These records need about one and a half times the bandwidth of the link.
-        "slow_link": lambda: _false_elections(programs_dir, _slow_down_link, record_size=5000),
-        "overload": lambda: _false_elections(programs_dir,
-                                             lambda m: _overload(m, overload_seconds)),
-    }
-    return {name: cases[name]() for name in only or cases}
+def outages(context):
+    cases = {"link down": (False, False), "link down, with the active controller": (True, False),
+             "killed, with the active controller": (True, True)}
+    for name, (has_active_controller, kills) in cases.items():
+        print_message(f"dead-machine: {name}")
+        context.add(f"{name}: time until all partitions acknowledge, s",
+                    _outage_seconds(context.versions.directory, has_active_controller, kills))
 
 
-if __name__ == "__main__":
-    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("programs_dir", help="Directory with the three programs of Conclave")
-    parser.add_argument("--repeats", type=int, default=10, help="Faults in each case (default: 10)")
-    parser.add_argument("--overload-seconds", type=int, default=600,
-                        help="How long all cores are overloaded (default: 600)")
-    parser.add_argument("--only", action="append", help="Run only this case (repeatable)")
-    print(json.dumps(measure(**vars(parser.parse_args())), indent=2))
+def false_elections(context):
+    _expect_no_election(context, "a pause of one second", lambda machines: _pause(machines, context.amount(10, 2)))
+    # These records need about one and a half times the bandwidth of the link.
+    _expect_no_election(context, "a slow link", _slow_down_link, record_size=5000)
+    _expect_no_election(context, "an overloaded machine",
+                        lambda machines: _overload(machines, context.amount(600, 10)))
