@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+
 #include <cstdint>
 
 namespace conclave::broker {
@@ -9,7 +10,9 @@ namespace {
 
 constexpr size_t kLargeBatch = 1 << 20;
 
-PartitionId PacedId(int32_t partition) { return {TopicId::FromRandom(1, 2), PartitionIndex(partition)}; }
+PartitionId PacedId(int32_t partition) {
+  return {TopicId::FromRandom(1, 2), PartitionIndex(partition)};
+}
 
 class PacedCopiesTest : public testing::Test {
  protected:
