@@ -382,7 +382,8 @@ size_t FollowerStream::AllowanceOfCopy(const Replica& replica) {
   }
   size_t allowance = AllowanceOfMove(replica);
   if (IsPaced(*replica.leader()))
-    allowance = std::min(allowance, paced_.Allowance(replica.id(), replica.appended_bytes(), Now()));
+    allowance =
+        std::min(allowance, paced_.Allowance(replica.id(), replica.appended_bytes(), Now()));
   if (allowance > 0) return allowance;
   throttle_.Wait(replica.id());
   if (throttle_timer_) return 0;

@@ -18,6 +18,7 @@
 #include "broker/partition/streams/copy_throttle.h"
 #include "broker/partition/streams/follower_reads.h"
 #include "broker/partition/streams/move_limits.h"
+#include "broker/partition/streams/paced_copies.h"
 #include "broker/partition/streams/send_scheduler.h"
 #include "broker/replication/leader_replica.h"
 #include "common/base/executor/executor.h"
@@ -26,7 +27,6 @@
 #include "common/network/rpc/replication_payloads.h"
 #include "common/network/rpc/server.h"
 #include "conclave/v1/replication.pb.h"
-#include "broker/partition/streams/paced_copies.h"
 
 namespace conclave::broker {
 

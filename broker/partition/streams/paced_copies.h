@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+
 #include "broker/partition/streams/copy_pace.h"
 #include "broker/partition/streams/copy_throttle.h"
 #include "common/base/types/time.h"
@@ -12,8 +13,8 @@
 namespace conclave::broker {
 
 // Applies the broker's CopyPace to the copies of one replication stream. Each partition also has an
-// allowance of its own: its new records, and a few bytes a second. So a copy catches up however busy
-// its partition is, and a small copy does not wait for large ones. If a batch exceeds that
+// allowance of its own: its new records, and a few bytes a second. So a copy catches up however
+// busy its partition is, and a small copy does not wait for large ones. If a batch exceeds that
 // allowance, only this partition has to wait. It has no I/O. Not thread-safe.
 class PacedCopies {
  public:
@@ -28,7 +29,8 @@ class PacedCopies {
     return OwnAllowance(id, appended, now) + pace_.Allowance(now);
   }
   void Sent(const PartitionId& id, size_t bytes, uint64_t appended, MonotonicTime now) {
-    const size_t own = pace_.Allowance(now) == 0 ? bytes : std::min(bytes, OwnAllowance(id, appended, now));
+    const size_t own =
+        pace_.Allowance(now) == 0 ? bytes : std::min(bytes, OwnAllowance(id, appended, now));
     own_.Sent(id, own);
     pace_.Sent(bytes - own, now);
   }
