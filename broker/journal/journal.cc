@@ -18,8 +18,8 @@ constexpr size_t kMaxFiles = 3;
 // A file has room for this many groups for each log in it. The segments of each log need a sync
 // before the file can be reused, so these syncs are few compared to those of the journal.
 constexpr uint64_t kGroupsPerLog = 16;
-// With this many bytes for each log, these syncs use the disk well, too. A larger file would only
-// take longer to fill with zeros.
+// A file needs room for at most this many bytes of each log. The syncs of the segments are then
+// large enough to be efficient, and a larger file would only take longer to fill with zeros.
 constexpr uint64_t kMostBytesPerLog = 256 << 10;
 constexpr size_t kZerosBytes = 256 << 10;
 // A file may not be larger than the free space of the disk divided by this number.

@@ -19,7 +19,7 @@ namespace conclave::broker {
 // Thread-safe, but only one thread may call Extend().
 class ContactLease {
  public:
-  // The default lease never ends.
+  // Creates a lease that never ends. A broker has it until a controller announces a silence limit.
   explicit ContactLease(MonotonicTime ends_at = MonotonicTime::Never())
       : ends_at_(std::make_shared<std::atomic<MonotonicTime>>(ends_at)) {}
 

@@ -33,7 +33,7 @@ void LeadershipLease::SetContact(const ContactLease& contact) {
 
 bool LeadershipLease::IsConfirmed(const replication::LeaderReplica& leader) const {
   const MonotonicTime now = Now();
-  // Without a contact lease, no confirmation counts. A leader without followers needs none.
+  // Without a contact lease, the leader may serve only if no other replica can be elected.
   const MonotonicTime since = now < contact_.ends_at() ? now - timeout_ : MonotonicTime::Never();
   return IsConfirmedSince(since) || leader.WasFollowedSince(since);
 }

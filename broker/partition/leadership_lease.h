@@ -44,7 +44,7 @@ class LeadershipLease {
   void Start() { Check(); }
   // Reports that the metadata, which has been applied to the partitions, was up to date at `at`.
   void Renew(MonotonicTime at, Duration session_timeout);
-  // Replaces the contact lease. The first one never ends.
+  // Replaces the contact lease. Before the first call, the broker has a lease that never ends.
   void SetContact(const ContactLease& contact);
 
   // Returns true if the active controller has confirmed the metadata within the session timeout.

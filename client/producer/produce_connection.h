@@ -80,7 +80,8 @@ class ProduceConnection
   // Returns the items of the oldest request without an answer if it was sent before `since`;
   // otherwise an empty list.
   const std::vector<Item>& UnansweredSince(MonotonicTime since) const;
-  // Returns since when the producer waits without any answer. idle() must return false.
+  // Returns the time at which the producer began to wait for an answer of the broker. Call it only
+  // while a request is in flight, that is, while idle() is false.
   MonotonicTime SilentSince() const;
   // Closes the stream, because the broker does not answer. Calls OnLost() for all items without an
   // answer, so that the owner can send them to another broker. Must not be called from an Owner

@@ -40,8 +40,8 @@ constexpr size_t kBusyRequests = 2;
 // If a broker has not answered a request for this long, it may hang. The producer then checks
 // whether another broker has become the leader.
 constexpr Duration kSilence = Duration::Seconds(1);
-// The cluster replaces a leader on a dead machine within this time. Until then, the producer checks
-// a broker that answers nothing at the shorter interval.
+// The cluster needs at most this long to replace a leader whose machine has died. During this time,
+// the producer refreshes its metadata more often if a broker does not answer.
 constexpr Duration kFailoverTime = Duration::Seconds(4);
 constexpr Duration kFailoverCheckInterval = Duration::Milliseconds(50);
 

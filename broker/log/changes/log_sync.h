@@ -126,7 +126,7 @@ class LogSync {
   // The file with the new records, and the position of the first one.
   std::shared_ptr<File> newest_;
   uint64_t new_from_ = 0;
-  // It usually has the new records, too.
+  // This copy in memory usually has the new records, so that the file need not be read.
   std::shared_ptr<UnsyncedBytes> unsynced_;
   // Becomes true if the log is truncated.
   std::shared_ptr<const std::atomic<bool>> is_void_;

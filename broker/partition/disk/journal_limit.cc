@@ -7,11 +7,11 @@
 namespace conclave::broker {
 namespace {
 
-// A write that is this large and this much slower than the fastest one has mostly waited for the
-// transfer of bytes: its own, or those that the segments write meanwhile.
+// The disk is busy with transfers if a write of this size takes this many times as long as the
+// fastest write. These may be transfers of the journal or of segments.
 constexpr uint64_t kLargeWriteBytes = 128 << 10;
 constexpr int64_t kSlowWriteFactor = 4;
-// Below this time, producers would lose more by the syncs of segments than they could gain.
+// A faster write never counts as slow, because syncs of segments would delay producers more.
 constexpr Duration kSlowWrite = Duration::Milliseconds(5);
 // The disk is short of bandwidth if such writes take at least 1/6 of the time. They need not take
 // all of it, because larger appends use their segments in any case.
@@ -60,7 +60,7 @@ void JournalLimit::JudgeJournal(MonotonicTime now) {
   const bool is_short_of_bandwidth = period_.transfer_time * kShortageDivisor >= length;
   period_ = {now};
   if (!is_short_of_bandwidth || now < changed_at_ + journal_time_) return;
-  // If the shortage is back at once, the journal is tried less often.
+  // If the bandwidth runs short again at once, the broker keeps to the segments for longer.
   const bool is_back = now < changed_at_ + journal_time_ + kShortestChoice;
   segments_time_ = is_back ? Doubled(segments_time_) : kShortestChoice;
   if (!is_back) {
@@ -78,9 +78,11 @@ void JournalLimit::JudgeSegments(MonotonicTime now) {
                              period_.segment_bytes >= period_.segment_syncs * kEfficientSyncBytes;
   const bool is_first_period = period_.start == changed_at_;
   period_ = {now};
-  // Only the journal can show whether the shortage has ended, so it gets a turn from time to time.
+  // The broker tries the journal again from time to time, because only its writes show whether the
+  // disk has bandwidth to spare.
   if (are_efficient && now < changed_at_ + segments_time_) return;
-  // If the segments were worse from the beginning, the disk is short of operations, too.
+  // If the syncs of segments were too small from the beginning, the disk is short of operations,
+  // too. The broker then waits longer before it tries them again.
   journal_time_ = is_first_period && !are_efficient ? Doubled(journal_time_) : Duration();
   prefers_segments_ = false;
   changed_at_ = now;

@@ -22,10 +22,10 @@ namespace conclave::broker {
 // partitions. If the batch takes long, finished syncs are reported earlier. Thread-safe.
 class SyncBatch {
  public:
-  // The number of files whose write-back starts together. With more files, a log could be written
-  // again before its own sync, and its pages would go to disk twice.
+  // The batch starts the write-back of this many files at once. With more, producers could append
+  // to a file between its write-back and its sync, and the disk would write its last pages twice.
   static constexpr size_t kWritebackGroup = 64;
-  // Small batches take much less time than this.
+  // After this time, a batch reports its finished syncs without waiting for the others.
   static constexpr std::chrono::milliseconds kLongTime{20};
 
   // `limit` learns the sizes of the syncs, and must outlive this object.

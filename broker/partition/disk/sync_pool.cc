@@ -13,8 +13,8 @@ namespace {
 // If a batch of syncs runs for longer than this, a second batch may start beside it. A second
 // one needs its own commit of the file system's journal.
 constexpr std::chrono::milliseconds kLongBatch = SyncBatch::kLongTime;
-// The same for a disk that is short of bandwidth. Batches beside each other would all end at the
-// same time, and the disk would then be idle until the producers have sent more.
+// This time replaces kLongBatch while the disk is short of bandwidth. Concurrent batches would all
+// end together, and the disk would then be idle until the producers have sent more.
 constexpr std::chrono::milliseconds kLongBatchOfBusyDisk(2000);
 
 }  // namespace

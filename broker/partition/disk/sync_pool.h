@@ -68,7 +68,7 @@ class SyncPool : public SyncRunner {
   CondVar wake_;
   std::deque<absl::AnyInvocable<void()>> tasks_ ABSL_GUARDED_BY(mutex_);
   Jobs syncs_ ABSL_GUARDED_BY(mutex_);
-  // Each running batch is here once for each further thread that it can use.
+  // This queue has one entry for each further thread that a running batch can use.
   std::deque<std::shared_ptr<SyncBatch>> help_wanted_ ABSL_GUARDED_BY(mutex_);
   // The number of threads that may still help. Helpers leave two threads for batches and tasks.
   int free_helpers_ ABSL_GUARDED_BY(mutex_);

@@ -12,7 +12,7 @@ constexpr double kDecrease = 0.6;
 constexpr double kRateWithoutProducers = 512 << 20;
 // Unused allowance is kept for this long.
 constexpr double kBurstSeconds = 0.1;
-// The disks still write a copy for a moment after it was sent.
+// A copy counts as running for this long after its last bytes, because the disks still write them.
 constexpr Duration kCopyMemory = Duration::Seconds(1);
 constexpr Duration kProducerMemory = Duration::Seconds(10);
 
@@ -34,7 +34,7 @@ void CopyPace::Committed(Duration waited, MonotonicTime now) {
 size_t CopyPace::Allowance(MonotonicTime now) {
   const MutexLock lock(mutex_);
   Advance(now);
-  // The clocks of two shards may have been read in the other order.
+  // Another shard may already have passed a later time than `now`.
   const Duration passed = std::max(now - filled_at_, Duration());
   filled_at_ = filled_at_ + passed;
   allowance_ = std::min(allowance_ + rate_ * passed.seconds(), rate_ * kBurstSeconds);

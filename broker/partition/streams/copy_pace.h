@@ -34,7 +34,7 @@ class CopyPace {
   // Returns how many bytes may be sent now. One batch may exceed that.
   size_t Allowance(MonotonicTime now);
   void Sent(size_t bytes, MonotonicTime now);
-  // Reports that a broker that gets a copy from this one has delayed producers.
+  // Reports that producers wait longer than usual at a broker that receives a copy from this one.
   void ReceiverIsDelayed(MonotonicTime now);
 
   // --- As a follower

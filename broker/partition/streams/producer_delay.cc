@@ -7,7 +7,7 @@
 namespace conclave::broker {
 namespace {
 
-// The usual time follows about the last ten periods.
+// The usual time is a moving average of about the last ten periods.
 constexpr double kWeightOfPeriod = 0.1;
 
 }  // namespace

@@ -13,7 +13,7 @@ namespace conclave::broker {
 // I/O. Not thread-safe.
 class ProducerDelay {
  public:
-  // Producers are delayed if they wait this many times as long as usual.
+  // Producers count as delayed if their mean wait exceeds the usual one by this factor.
   static constexpr double kDelayFactor = 1.4;
   // After this time, all copies have slowed down as far as they can. If producers are still
   // delayed, the cause is a different one, and their present times become the usual ones.
@@ -21,8 +21,9 @@ class ProducerDelay {
 
   // Reports the time that a produce request has waited for its commit.
   void Add(Duration waited);
-  // Returns true if the requests since the previous call were delayed. `has_copied` says whether
-  // the broker has sent or received a copy meanwhile.
+  // Returns true if the produce requests since the previous call have waited longer than usual.
+  // `has_copied` says whether the broker has sent or received records for a replica outside the ISR
+  // meanwhile.
   bool EndPeriod(bool has_copied, MonotonicTime now);
 
  private:

@@ -41,9 +41,10 @@ News NewsSince(const SendPosition& sent, const SendPosition& current);
 // that one with many records does not delay the others. It has no I/O. Not thread-safe.
 class SendScheduler {
  public:
-  // A new high watermark is sent with the partition's next records. Without them, it is added to
-  // another message, but only once in this time, because it costs the follower almost as much as
-  // records. If the last message is at least this old, it gets its own message at once.
+  // The leader sends a new high watermark with the partition's next records. If there are none, it
+  // adds the high watermark to a message for other partitions. It does that at most once in this
+  // time, because the follower needs almost as much CPU time for it as for records. After this time
+  // without any message, the high watermark gets a message of its own.
   static constexpr Duration kHighWatermarkDelay = Duration::Milliseconds(50);
 
   // Starts to send a partition. The next message can already contain it.

@@ -25,7 +25,8 @@ void ContactKeeper::OnReply(const v1::BrokerHeartbeatReply& reply, MonotonicTime
   }
   const MonotonicTime until = sent_at + Duration::Milliseconds(reply.contact_lease_ms());
   if (!had_limit) {
-    // This shortens an endless lease, so it need not wait for the metadata.
+    // The new lease replaces one that never ends, so it is safe to apply before the metadata
+    // arrives.
     Begin(until);
     AskAt(until - limit_ / 2);
   }

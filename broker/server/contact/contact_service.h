@@ -25,7 +25,8 @@ class ContactService {
   struct Events {
     // See ContactKeeper::Events.
     std::function<void(const ContactLease&)> on_lease;
-    // Measures what has arrived from a broker. Must call the function once, on `executor`.
+    // Counts the replication messages and bytes that this broker has received from the given
+    // broker. It must pass the totals to the callback once, on `executor`.
     std::function<void(BrokerId, std::function<void(Witness::Traffic)>)> measure;
     // Called when the controller should get a heartbeat at once.
     std::function<void()> on_confirmed;

@@ -84,7 +84,8 @@ std::vector<ShardExecutors> BrokerThreads::AddShards(int count,
   std::vector<ShardExecutors> shards;
   for (size_t i = 0; i < static_cast<size_t>(count); ++i) {
     const auto one_of = [i](const std::vector<Executor*>& all) { return all[i % all.size()]; };
-    // A disk that hangs would keep a lent thread, so that requests for other disks would wait.
+    // With several directories, no shard runs on a network thread. A disk that hangs would block
+    // that thread, and with it the requests for the other disks.
     ThreadExecutor& own = executors_.emplace_back(
         clock_, ThreadExecutor::Options{.name = absl::StrCat("shard-", shards_.size()),
                                         .takes_lent_threads = plan_.shards.size() == 1,

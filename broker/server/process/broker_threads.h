@@ -35,7 +35,8 @@ class BrokerThreads {
 
  private:
   ThreadExecutor& Add(const std::string& name, bool takes_lent_threads = false);
-  // Adds `count` executors for work that may block.
+  // Starts `count` worker threads for tasks that may block, such as disk I/O, and returns their
+  // executors.
   std::vector<Executor*> AddWorkers(const std::string& name, int count);
   std::vector<ShardExecutors> AddShards(int count, const ThreadPlan::Workers& workers);
 

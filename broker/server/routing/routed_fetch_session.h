@@ -38,7 +38,8 @@ class RoutedFetchSession
   bool has_begun_ = false;
   // The first request decides this for the whole session.
   FetchMode mode_;
-  // The number of shards that have had records for the last response, or have them for this one.
+  // The number of shards that have returned records for the latest request. The next request
+  // divides its size limit by this number.
   size_t busy_shards_ = SIZE_MAX;
   // These describe the request in progress.
   size_t unanswered_ = 0;

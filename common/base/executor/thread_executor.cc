@@ -117,8 +117,8 @@ class ThreadExecutor::Impl : public std::enable_shared_from_this<Impl> {
     TimerId timer;
   };
 
-  // The executors for which tasks on one thread have had a LendingScope. The thread visits them
-  // after these tasks.
+  // A task may post to another executor within a LendingScope. This class lists those executors for
+  // one thread. The thread runs their tasks after it has finished those of its present executor.
   class Visits {
    public:
     void Add(std::shared_ptr<Impl> executor, const Clock& clock) {
@@ -128,7 +128,8 @@ class ThreadExecutor::Impl : public std::enable_shared_from_this<Impl> {
     bool empty() const { return waiting_.empty(); }
     MonotonicTime deadline() const { return deadline_; }
 
-    // Runs the tasks of one executor after the other, as long as there is only one to visit.
+    // Runs the tasks of one listed executor on this thread, and wakes the threads of the others.
+    // Repeats that if these tasks add further executors.
     void Make() {
       while (!waiting_.empty()) {
         const std::shared_ptr<Impl> next = std::move(waiting_.back());
@@ -280,7 +281,8 @@ class ThreadExecutor::Impl : public std::enable_shared_from_this<Impl> {
   std::map<std::pair<MonotonicTime, TimerId>, Task> timers_ ABSL_GUARDED_BY(mutex_);
   // The due times of all timers whose tasks have not started yet.
   std::unordered_map<TimerId, MonotonicTime> due_ ABSL_GUARDED_BY(mutex_);
-  // The time at which the executor's own thread wakes up; the earliest time while it is awake.
+  // The time at which the executor's own thread will wake up. It is MonotonicTime() while the
+  // thread is awake, so that a new timer does not notify it.
   MonotonicTime sleeps_until_ ABSL_GUARDED_BY(mutex_);
   uint64_t last_timer_ ABSL_GUARDED_BY(mutex_) = 0;
   Mutex join_mutex_;

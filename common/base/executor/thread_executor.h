@@ -28,11 +28,11 @@ class ThreadExecutor : public Executor {
     bool takes_lent_threads = false;
     // Keeps the executor's own thread from running tasks of other executors, which might block it.
     bool keeps_own_thread = false;
-    // For executors that should work in parallel, and get their tasks from the same threads. All of
-    // them have the same flag here, which is true while one of them has a lent thread. The others
-    // then take none. Neither does an executor that has been busy for a tenth of the recent time.
-    // They never take a thread that comes from another executor, because that executor may need it
-    // while a task of the group blocks.
+    // Give the same flag to executors that should work in parallel, such as the shards of a broker.
+    // It is true while one of them runs on a lent thread, and the others then use their own
+    // threads. An executor of the group also refuses a lent thread if it has recently been busy for
+    // a tenth of the time. It refuses a thread that comes from another executor, too, because a
+    // task that blocks would stop that executor.
     std::shared_ptr<std::atomic<bool>> group_has_lent_thread = nullptr;
   };
 

@@ -77,8 +77,8 @@ void SilentBrokers::FillReply(BrokerId broker, Duration quorum_silence, Monotoni
   }
 }
 
-// A broker that has missed a removal may get its contact lease from the removed broker, which is no
-// witness any more.
+// The controller suspects only a broker that knows of the latest fencing. Otherwise that broker
+// might get a contact lease from the fenced one, which the controller does not ask.
 bool SilentBrokers::MayBeDead(const Member& member) const {
   return limit_ > Duration() && member.applied >= last_removal_;
 }
