@@ -21,6 +21,8 @@ from warm_up import warm_up
 BARE = {"sockets": [], "gRPC streams": ["--grpc"]}
 # The loads of one pass of the warm-up share this time.
 PASS_SECONDS = 40
+# A load without a fixed rate puts about this much into the page cache of three brokers.
+BURST_MIB = 3072
 
 
 def _client_options(context, load, seconds):
@@ -80,6 +82,8 @@ def _measure_turn(context, variant, name, label, system):
     load, on_volumes = LOADS[name], variant == "volumes"
     fills_disk = not load.rate and on_volumes
     options = _client_options(context, load, context.amount(15, 3) if fills_disk else context.amount(7, 2))
+    if not load.rate and not on_volumes:
+        context.settle(BURST_MIB)
     # Kafka must first fill the page cache, or it would seem faster than its disk.
     figures = systems.measure_load(system, options + ["-warm-up", "5s"] * fills_disk, on_volumes)
     context.add_all(figures, figure_name(variant, name), label)
