@@ -13,6 +13,11 @@ int32_t MaxBytesOfPart(int32_t max_bytes, size_t parts) {
   return static_cast<int32_t>(std::max<size_t>(share, 1));
 }
 
+int32_t MaxBytesOfStreamPart(int32_t max_bytes, size_t parts) {
+  return std::max(MaxBytesOfPart(max_bytes, parts),
+                  std::min(MaxBytesOfPart(max_bytes, 1), kDefaultPartitionBytes));
+}
+
 bool HasRecords(const fetch_methods::FetchResponse& response) {
   return !std::ranges::all_of(response.payloads, &Buffer::empty) ||
          std::ranges::any_of(response.message.partitions(),

@@ -13,6 +13,10 @@ namespace conclave::broker {
 // within the limit.
 int32_t MaxBytesOfPart(int32_t max_bytes, size_t parts);
 
+// Returns the `max_bytes` for each of the `parts` of a fetch stream. Their messages are not joined,
+// so a part may use more than its share: as much as one partition gets by default.
+int32_t MaxBytesOfStreamPart(int32_t max_bytes, size_t parts);
+
 bool HasRecords(const fetch_methods::FetchResponse& response);
 
 // Removes records until the response is within its size limit. Each shard returns at least one

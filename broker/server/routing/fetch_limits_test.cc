@@ -29,6 +29,11 @@ TEST(FetchLimitsTest, NoPartGetsTheDefaultLimit) {
   EXPECT_EQ(MaxBytesOfPart(1, 4), 1);
 }
 
-}  // namespace
+TEST(FetchLimitsTest, APartOfAStreamGetsTheDefaultOfAPartitionWithinTheLimit) {
+  EXPECT_EQ(MaxBytesOfStreamPart(0, 48), 1 << 20);
+  EXPECT_EQ(MaxBytesOfStreamPart(0, 2), 2 << 20);
+  EXPECT_EQ(MaxBytesOfStreamPart(1000, 48), 1000);
+}
 
+}  // namespace
 }  // namespace conclave::broker

@@ -23,7 +23,7 @@ void RoutedFetchStream::OnMessage(v1::FetchRequest request) {
     MoveItem(items, i, requests.try_emplace(order_.back(), request).first->second);
   }
   for (auto& [shard, part] : requests) {
-    part.set_max_bytes(MaxBytesOfPart(request.max_bytes(), requests.size()));
+    part.set_max_bytes(MaxBytesOfStreamPart(request.max_bytes(), requests.size()));
     const Part::Events events{std::bind_front(&RoutedFetchStream::OnResponse, this, shard),
                               std::bind_front(&RoutedFetchStream::OnPartClosed, this, shard)};
     parts_
@@ -52,8 +52,7 @@ void RoutedFetchStream::SendFirstResponse() {
   for (const int shard : std::exchange(order_, {}))
     MoveItem(first_responses_.at(shard), next[shard]++, joined);
   first_responses_.clear();
-  // Each shard may have sent one oversized batch. The batches that exceed the limit are sent in
-  // later messages.
+  // The records of all shards together may exceed the limit. The rest is sent in later messages.
   fetch_methods::FetchResponse first = joined;
   std::vector<int> postponed;
   size_t turn = 0;

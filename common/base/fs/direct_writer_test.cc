@@ -38,6 +38,7 @@ TEST_F(DirectWriterTest, WritesAllOrNothingAndRestoresTheFlags) {
   const auto is_written = writer_.Write(fd_.get(), kBlock, block, path_);
   ASSERT_TRUE(is_written.ok()) << is_written.status();
   // Some file systems have no direct writes.
+  EXPECT_EQ(*is_written, FileDescriptor(open(path_.c_str(), O_WRONLY | O_DIRECT)).get() >= 0);
   EXPECT_EQ(Contents(), *is_written ? std::string(old_).replace(kBlock, kBlock, block) : old_);
   EXPECT_EQ(fcntl(fd_.get(), F_GETFL), flags);
 }

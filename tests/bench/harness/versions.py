@@ -29,6 +29,13 @@ def build(paths, directory):
         raise ProgramFailed("the build has failed; 'tools/test' installs the required packages")
 
 
+def check_built(paths, directory):
+    """Reports a missing program at once, and not in the middle of a long run."""
+    missing = [path for path in paths if not os.path.isfile(locate(path, directory))]
+    if missing:
+        raise ProgramFailed(f"bazel-bin does not have {', '.join(missing)}; run the command without --no-build")
+
+
 class Versions:
     """The modules of the integration tests read the paths of the programs once, at their import.
     This class makes these paths symbolic links, so create it before you import those modules."""

@@ -151,6 +151,31 @@ TEST_P(DeadMachineScenario, ABrokerThatOneOtherBrokerHearsKeepsItsSession) {
 
 INSTANTIATE_TEST_SUITE_P(Seeds, DeadMachineScenario, testing::Range(1, 11));
 
+// A witness must ask all of its shards what they have received.
+class DeadMachineWithShardsScenario : public DeadMachineScenario {
+ protected:
+  DeadMachineWithShardsScenario() : DeadMachineScenario(OptionsWithShards()) {}
+
+  static ControlPlane::Options OptionsWithShards() {
+    ControlPlane::Options options = OptionsOf(3, true);
+    options.min_shards = options.max_shards = 4;
+    return options;
+  }
+};
+
+TEST_P(DeadMachineWithShardsScenario, AllPartitionsAcknowledgeAgainAfterTwoSeconds) {
+  TakeLinkDown({victim_});
+  EXPECT_LE(MillisecondsToRecover(), 2150);
+}
+
+TEST_P(DeadMachineWithShardsScenario, ABrokerThatTheOtherBrokersHearKeepsItsSession) {
+  cluster_.CutOff(victim_, 0, kFirstBroker);
+  ExpectLeaseHoldsFor(Duration::Seconds(5));
+  EXPECT_EQ(OtherLeader(0), -1);
+}
+
+INSTANTIATE_TEST_SUITE_P(Seeds, DeadMachineWithShardsScenario, testing::Range(1, 4));
+
 class DeadMachineBelowTheLevelScenario : public DeadMachineScenario {
  protected:
   DeadMachineBelowTheLevelScenario() : DeadMachineScenario(OldOptions()) {}

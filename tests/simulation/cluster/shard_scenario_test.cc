@@ -205,6 +205,36 @@ TEST_P(Shards, TheFirstMessageOfAStreamKeepsItsLimit) {
   EXPECT_EQ(received, (std::multiset{0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11}));
 }
 
+TEST_P(Shards, TheOnlyBusyPartitionOfASessionGetsTheWholeLimit) {
+  for (int i = 0; i < 10; ++i) Produce(std::string(1'000, 'v'), 0, 1);
+  FetchResponses responses;
+  const auto session = Open(kSession, responses);
+  v1::FetchSessionRequest request;
+  *request.mutable_fetch() = FetchOfAll();
+  request.mutable_fetch()->set_max_bytes(9'000);
+  for (int round = 0; round < 2; ++round) {
+    session->Send(request);
+    cluster_.RunFor(Duration::Seconds(1));
+  }
+  ASSERT_EQ(responses.all.size(), 2u);
+  // Only the first response shows which of the four shards have records.
+  EXPECT_EQ(responses.all[0].partitions(kPartitions - 1).next_offset(), 2);
+  EXPECT_EQ(responses.all[1].partitions(kPartitions - 1).next_offset(), 8);
+}
+
+TEST_P(Shards, TheOnlyBusyPartitionOfAStreamGetsTheWholeLimit) {
+  for (int i = 0; i < 10; ++i) Produce(std::string(1'000, 'v'), 0, 1);
+  FetchResponses responses;
+  const auto stream = Open(fetch_methods::kFetchStream, responses);
+  v1::FetchRequest request = FetchOfAll();
+  request.set_max_bytes(9'000);
+  stream->Send(request);
+  cluster_.RunFor(Duration::Seconds(1));
+  ASSERT_EQ(responses.all.size(), 2u);
+  EXPECT_EQ(responses.all[0].partitions(kPartitions - 1).next_offset(), 8);
+  EXPECT_EQ(responses.all[1].partitions(0).next_offset(), 10);
+}
+
 TEST_P(Shards, ATopicIsDeletedAndCreatedAgainWhileAShardIsSlow) {
   for (int round = 0; round < 3; ++round) {
     SimExecutor& slow =
