@@ -8,7 +8,7 @@ from versions import CURRENT
 
 _WIDTH, _LEFT, _LONGEST_BAR, _BAR, _ROW = 760, 250, 400, 15, 44
 _COLOURS = {CURRENT: "#1565c0", KAFKA: "#b0b7bf"}
-_ROWS = [*(("plain", load) for load in LOADS), ("volumes", "keyed")]
+_ROWS = [*(("plain", load) for load in LOADS), ("volumes", "quiet"), ("volumes", "keyed")]
 # Each group has its title, its unit, and whether a higher figure is better.
 _GROUPS = [("Median latency: shorter is better", "ms", False), ("Throughput: longer is better", "MB/s", True)]
 _DETAILS = {"ack_p50_ms": "until the acknowledgement", "delivery_p50_ms": "until the delivery"}
