@@ -9,7 +9,8 @@ def inject(fault):
     if not re.search(r"(?m)^ +config ", fault.cluster.command("--help")):
         return
     broker = fault.take("broker")
-    of_cluster = {"compression.type": random.choice(["uncompressed", "gzip", "snappy", "lz4", "zstd"]),
+    # All clients must be able to read the converted batches, and KafkaJS knows only gzip.
+    of_cluster = {"compression.type": random.choice(["uncompressed", "gzip"]),
                   "log.segment.bytes": "64KiB", "log.retention.ms": "30d", "broker.session.timeout.ms": "8s"}
     of_broker = {"replica.lag.time.max.ms": "5s", "kafka.buffer.bytes": "64MiB", "log.level": "debug",
                  "replica.copy.min.bytes.per.second": "256KiB"}
