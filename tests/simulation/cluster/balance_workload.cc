@@ -166,6 +166,9 @@ bool BalanceWorkload::AwaitRest() {
   release.set_is_paused(false);
   release.set_bytes_per_second(0);
   for (int calm = 0; cluster_.violation().empty(); cluster_.RunFor(Duration::Seconds(1))) {
+    // While a broker has less than its share, the balancer is right to move each new topic there.
+    // It can then come to rest only after the administrator has stopped creating topics.
+    if (until - cluster_.scheduler().now() < kRestWithin / 2) plane_.admin().Stop();
     const std::optional<v1::GetBalanceResponse> status = AskForStatus();
     if (status && (status->is_paused_by_operator() || status->bytes_per_second() > 0))
       Send(admin_methods::kAlterBalance, release);

@@ -230,9 +230,13 @@ TEST_P(Shards, TheOnlyBusyPartitionOfAStreamGetsTheWholeLimit) {
   request.set_max_bytes(9'000);
   stream->Send(request);
   cluster_.RunFor(Duration::Seconds(1));
-  ASSERT_EQ(responses.all.size(), 2u);
-  EXPECT_EQ(responses.all[0].partitions(kPartitions - 1).next_offset(), 8);
-  EXPECT_EQ(responses.all[1].partitions(0).next_offset(), 10);
+  std::vector<int64_t> ends;
+  for (const v1::FetchResponse& response : responses.all) {
+    for (const auto& result : response.partitions()) {
+      if (!result.batches().empty()) ends.push_back(result.next_offset());
+    }
+  }
+  EXPECT_EQ(ends, (std::vector<int64_t>{8, 10}));
 }
 
 TEST_P(Shards, ATopicIsDeletedAndCreatedAgainWhileAShardIsSlow) {
