@@ -86,10 +86,11 @@ void CopyPace::Advance(MonotonicTime now) {
 
 double CopyPace::NextRate(MonotonicTime now) {
   const double used = static_cast<double>(sent_in_period_) / (now - period_start_).seconds();
-  if (is_delayed_ || is_receiver_delayed_) {
-    if (sent_in_period_ > 0) slowdown_time_ = slowdown_time_ + kPeriod;
-    return std::min(rate_, used) * kDecrease;
-  }
+  const bool is_delayed = is_delayed_ || is_receiver_delayed_;
+  if (now < has_producers_until_ && (has_limited_ || (is_delayed && sent_in_period_ > 0)))
+    slowdown_time_ = slowdown_time_ + kPeriod;
+  // After a large batch, a copy may wait for whole periods. Its speed is then the limit, not zero.
+  if (is_delayed) return (has_limited_ ? rate_ : std::min(rate_, used)) * kDecrease;
   if (now >= has_producers_until_) return std::max(kRateWithoutProducers, used * 2);
   if (has_limited_ || used * 2 > rate_) return rate_ * kIncrease;
   // A limit far above the real speed would let the next copy begin too fast.

@@ -44,7 +44,7 @@ class CopyPace {
   // Returns true if the senders of copies should slow down.
   bool AreProducersDelayed(MonotonicTime now);
 
-  // The length of all periods after which the limit was lowered, or kept at the floor.
+  // The length of all periods in which a copy has waited for the sake of producers.
   Duration slowdown_time() const;
 
  private:

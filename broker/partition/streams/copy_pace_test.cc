@@ -68,6 +68,23 @@ TEST_F(CopyPaceTest, TheSpeedDoesNotFallBelowTheFloor) {
   EXPECT_GE(pace_.slowdown_time(), Duration::Seconds(5));
 }
 
+TEST_F(CopyPaceTest, TheWaitAfterALargeBatchCountsAsASlowdown) {
+  pace_.SetFloor(64 << 10);
+  ProduceWithoutCopy();
+  pace_.Sent(100 << 20, now_);
+  EXPECT_EQ(Copy(3, [](double) { return 1.0; }), 0);
+  EXPECT_GE(pace_.slowdown_time(), Duration::Seconds(3) - CopyPace::kPeriod);
+}
+
+TEST_F(CopyPaceTest, ADelayDuringTheWaitAfterALargeBatchDoesNotDropTheLimitToTheFloor) {
+  pace_.SetFloor(64 << 10);
+  Copy(1, [](double) { return 0.0; });
+  pace_.Sent(1'000 << 20, now_);
+  Copy(1, [](double) { return 0.0; });
+  pace_.ReceiverIsDelayed(now_);
+  EXPECT_GT(Copy(3, [](double) { return 1.0; }), 50);
+}
+
 TEST_F(CopyPaceTest, TheProducersOfAReceiverSlowTheCopyDown) {
   Copy(2, [](double) { return 0.0; });
   is_receiver_delayed_ = true;

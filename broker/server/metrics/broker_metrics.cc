@@ -66,8 +66,8 @@ constexpr Metric kWaitingReads{
 
 constexpr Metric kCopySlowdowns{
     "conclave_copy_slowdown_seconds_total", MetricType::kCounter,
-    "The time in which the broker has slowed down moves and followers that catch up, because "
-    "producers were delayed. See replica.copy.min.bytes.per.second."};
+    "The time in which the broker has slowed down moves and followers that catch up, so that "
+    "they do not delay producers. See replica.copy.min.bytes.per.second."};
 
 constexpr Metric kRecompressed{"conclave_recompressed_bytes_total", MetricType::kCounter,
                                "The size of the batches that leaders have converted to the "

@@ -39,7 +39,9 @@ std::string NextStep(Reason::Step step) {
       return "Nothing, if another replica is in sync: the broker copies all records from it. "
              "'conclave topic describe' shows the details";
     case Reason::Step::kWait:
-      return "Wait until the copy is complete. 'conclave cluster health --wait' returns then";
+      return "Wait until the copy is complete. 'conclave cluster health --wait' returns then. A "
+             "copy slows down while it delays producers. To speed it up, raise "
+             "replica.copy.min.bytes.per.second";
   }
   return "";
 }
