@@ -42,7 +42,7 @@ def _parser(description):
         help="measure the programs of Conclave in this directory. Bazel builds only those programs of the "
         "benchmark, such as ceilings, that are not there")
     add("--before", type=_programs_in, metavar="DIR", help="also measure the older programs in this directory")
-    add("--no-build", action="store_true", help="never run Bazel; use what is in bazel-bin")
+    add("--no-build", action="store_true", help="never run Bazel; use only programs that are already built")
     add = parser.add_argument_group("the comparison").add_argument
     for name, known in (("loads", LOADS), ("variants", VARIANTS)):
         add(f"--{name}", type=_names_from(known), metavar="NAME,...",

@@ -18,8 +18,17 @@ All servers and the client share one machine.
 ![Latency and throughput of Conclave and Kafka for each load](benchmarks.svg)
 
 Each cell has the median of the rounds, and then the lowest and the highest value. Ratios are calculated within \
-each round. [tests/bench/README.md](../tests/bench/README.md) describes the loads and the method, and how to \
-measure your own machine."""
+each round, so they can differ from the quotient of two columns. If the range of a ratio includes 1, the run shows \
+no difference. Tables that were measured at different times, such as those with and without TLS, cannot be \
+compared with each other. [tests/bench/README.md](../tests/bench/README.md) describes the loads and \
+the method, and how to measure your own machine."""
+
+_TARGETS = """\
+These targets are for Conclave's own client. ECHO, APPEND, PULL and SYNC3 are [limits of the machine]\
+(../tests/bench/README.md#the-parts-in-native), and NATS R3 is NATS with three replicas. A figure without a range \
+has only one round, and is rough.
+
+"""
 
 # Each log has its name, the meaning of its acknowledgement, and the names of its throughput and latency.
 _OTHER_LOGS = [
@@ -45,7 +54,8 @@ def _native_sections(figures):
     logs = [{"log, with its own client": log, "acknowledged means": meaning, "MB/s": cell(native.get(throughput)),
              "acknowledgement p50 at 1,000 records a second, µs": cell(native.get(latency))}
             for log, meaning, throughput, latency in _OTHER_LOGS if throughput in native]
-    return [("Targets", table(judged)), ("Other logs", table(logs) if "nats" in figures or "redis" in figures else "")]
+    return [("Targets", _TARGETS + table(judged) if judged else ""),
+            ("Other logs", table(logs) if "nats" in figures or "redis" in figures else "")]
 
 
 def _part_table(part, figures):

@@ -97,7 +97,7 @@ TARGETS = [
            ratio("conclave.produce_rf3_fsync_1m_mb", NATS_R3), ">=", 4),
     Target("Throughput", "Consume from the page cache, decoded: share of PULL",
            ratio("conclave.consume_mb", "ceiling.pull_mb"), ">=", 0.5),
-    Target("Throughput", "100-byte records, 1 copy: relative to 2.5 M/s per 800 MB/s of APPEND",
+    Target("Throughput", "100-byte records, 1 copy: times 3,125 records for each MB of APPEND",
            ratio("conclave.produce_100b_per_second", APPEND, 800 / 2.5e6), ">=", 1),
     Target("Throughput", "1,000 partitions, replicated: share of the throughput with 6 partitions",
            ratio("conclave.produce_1000_partitions_mb", "conclave.produce_6_partitions_mb"),
@@ -108,17 +108,17 @@ TARGETS = [
            ratio("conclave.ack_replicated_1000_p50_us", "ceiling.echo_1000_p50_us"), "<=", 3),
     Target("Latency (p50)", "Ack, 3 copies, replicated, 1,000/s: times NATS R3 at that rate",
            ratio("conclave.ack_replicated_1000_p50_us", NATS_R3_ACKS, best=min), "<=", 1),
-    Target("Latency (p50)", "Ack, 3 copies, fsync, one in flight: of 3.5 ECHO + 1.5 fdatasync",
+    Target("Latency (p50)", "Ack, 3 copies, fsync, one in flight: share of the time of 3.5 ECHO and 1.5 fdatasync",
            of_bound("conclave.ack_fsync_one_p50_us", _synced_ack), "<=", 1),
     Target("Latency (p50)", "Ack, 3 copies, fsync, 1,000/s over 6 partitions",
            value("conclave.ack_fsync_1000_p50_us", 1e-3), "<=", 6, "ms"),
 ] + [
-    Target("Slow disk", f"Ack p50, fsync, 1,000/s over {partitions:,} partitions: times fdatasync",
+    Target("Slow disk", f"Ack p50, fsync, 1,000/s, partitions = {partitions:,}: times fdatasync",
            ratio(f"conclave.ack_slow_{partitions}_p50_us", "ceiling.slow_fdatasync_p50_us"),
            "<=", 2.5)
     for partitions in (1, 6, 50, 300, 1000)
 ] + [
-    Target("Slow disk", f"The same, p99: times 6 fdatasync, {partitions:,} partitions",
+    Target("Slow disk", f"The same, p99: times 6 fdatasync, partitions = {partitions:,}",
            value(f"conclave.ack_slow_{partitions}_p99_times"), "<=", 1)
     for partitions in (1, 6, 50, 300, 1000)
 ] + [
