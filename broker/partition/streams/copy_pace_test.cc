@@ -71,7 +71,7 @@ TEST_F(CopyPaceTest, TheSpeedDoesNotFallBelowTheFloor) {
 TEST_F(CopyPaceTest, TheWaitAfterALargeBatchCountsAsASlowdown) {
   pace_.SetFloor(64 << 10);
   ProduceWithoutCopy();
-  pace_.Sent(100 << 20, now_);
+  pace_.Sent(1'000 << 20, now_);
   EXPECT_EQ(Copy(3, [](double) { return 1.0; }), 0);
   EXPECT_GE(pace_.slowdown_time(), Duration::Seconds(3) - CopyPace::kPeriod);
 }
