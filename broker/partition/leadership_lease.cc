@@ -33,7 +33,8 @@ void LeadershipLease::SetContact(const ContactLease& contact) {
 
 bool LeadershipLease::IsConfirmed(const replication::LeaderReplica& leader) const {
   const MonotonicTime now = Now();
-  // Without a contact lease, the leader may serve only if no other replica can be elected.
+  // After the contact lease has ended, no earlier confirmation counts. The leader then serves only
+  // if the controller cannot elect another replica, for example because the ISR has no other one.
   const MonotonicTime since = now < contact_.ends_at() ? now - timeout_ : MonotonicTime::Never();
   return IsConfirmedSince(since) || leader.WasFollowedSince(since);
 }

@@ -7,11 +7,13 @@
 namespace conclave::broker {
 namespace {
 
-// The disk is busy with transfers if a write of this size takes this many times as long as the
-// fastest write. These may be transfers of the journal or of segments.
+// A write to the journal counts as slow if it has at least kLargeWriteBytes, and takes
+// kSlowWriteFactor times as long as the fastest write so far. The disk is then probably busy with
+// large writes, either to the journal or to segments.
 constexpr uint64_t kLargeWriteBytes = 128 << 10;
 constexpr int64_t kSlowWriteFactor = 4;
-// A faster write never counts as slow, because syncs of segments would delay producers more.
+// A slow write must also take at least this long. Below that, the journal is still faster for
+// producers than syncs of their segments.
 constexpr Duration kSlowWrite = Duration::Milliseconds(5);
 // The disk is short of bandwidth if such writes take at least 1/6 of the time. They need not take
 // all of it, because larger appends use their segments in any case.

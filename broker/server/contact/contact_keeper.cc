@@ -25,8 +25,8 @@ void ContactKeeper::OnReply(const v1::BrokerHeartbeatReply& reply, MonotonicTime
   }
   const MonotonicTime until = sent_at + Duration::Milliseconds(reply.contact_lease_ms());
   if (!had_limit) {
-    // The new lease replaces one that never ends, so it is safe to apply before the metadata
-    // arrives.
+    // Until now, this broker had no time limit for its contact. The first lease can only end its
+    // leaderships earlier, so it need not wait until the broker has the controller's metadata.
     Begin(until);
     AskAt(until - limit_ / 2);
   }

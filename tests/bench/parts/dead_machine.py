@@ -15,6 +15,7 @@ import tempfile
 import time
 
 from processes import print_message
+from waiting import span
 
 MACHINES = (1, 2, 3)
 TOPIC = "t"
@@ -159,7 +160,7 @@ def _under_load(programs_dir, fault, record_size=100):
                              "--threshold-ms=200"),
             stdout=subprocess.PIPE, stderr=subprocess.PIPE)
         # The random part spreads the faults over the interval between two heartbeats.
-        time.sleep(WARM_UP_SECONDS + random.random())
+        span(WARM_UP_SECONDS + random.random())
         epochs = sum(partition["leader_epoch"] for partition in machines.partitions())
         result = fault(machines)
         producer.send_signal(signal.SIGINT)
@@ -181,7 +182,7 @@ def _outage_seconds(programs_dir, has_active_controller, kills):
         else:
             machines.set_link(machine, "down")
         died_at = time.time()
-        time.sleep(OUTAGE_SECONDS)
+        span(OUTAGE_SECONDS)
         machines.set_link(machine, "up")
         return died_at
 
@@ -206,20 +207,20 @@ def _pause(machines, repeats):
     for repeat in range(repeats):
         machine = machines.choose(has_active_controller=repeat % 2 == 1)
         machines.send_signal(machine, signal.SIGSTOP)
-        time.sleep(1)
+        span(1)
         machines.send_signal(machine, signal.SIGCONT)
-        time.sleep(2 + random.random())
+        span(2 + random.random())
 
 
 def _slow_down_link(machines):
     machines.limit_link(machines.choose(has_active_controller=False))
-    time.sleep(SLOW_LINK_SECONDS)
+    span(SLOW_LINK_SECONDS)
 
 
 def _overload(machines, seconds):
     burners = [machines.start([sys.executable, "-c", "while True: pass"])
                for _ in range(8 * len(os.sched_getaffinity(0)))]
-    time.sleep(seconds)
+    span(seconds)
     for burner in burners:
         burner.kill()
 

@@ -151,7 +151,8 @@ TEST_P(DeadMachineScenario, ABrokerThatOneOtherBrokerHearsKeepsItsSession) {
 
 INSTANTIATE_TEST_SUITE_P(Seeds, DeadMachineScenario, testing::Range(1, 11));
 
-// A witness must ask all of its shards what they have received.
+// Before a broker confirms that another one is silent, it must check the replication streams of all
+// its shards.
 class DeadMachineWithShardsScenario : public DeadMachineScenario {
  protected:
   DeadMachineWithShardsScenario() : DeadMachineScenario(OptionsWithShards()) {}
