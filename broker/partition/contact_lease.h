@@ -13,8 +13,8 @@ namespace conclave::broker {
 // another broker has heard from it (docs/decisions/0076-dead-machines.md).
 //
 // Copies share the end of the period, so a busy shard sees an extension at once. A lease that has
-// ended stays ended. Its successor reaches a shard through the shard's queue, behind the metadata
-// that may have taken leaderships away in the gap.
+// ended stays ended. The next lease reaches a shard through the shard's queue. So the shard first
+// applies the metadata from the time between the two leases, which may end some of its leaderships.
 //
 // Thread-safe, but only one thread may call Extend().
 class ContactLease {

@@ -25,7 +25,7 @@ namespace conclave::broker {
 //   are asked only while the controller does not answer.
 //
 // The broker also needs a ContactLease, which ends earlier if no other node hears from the broker.
-// A partition without another electable replica needs neither.
+// The leader needs neither of the two leases if the controller cannot elect another replica.
 //
 // A leader without a confirmation keeps its role, so that it can continue after the next one.
 //

@@ -81,7 +81,7 @@ class ReplicaProcessor {
   Executor& executor_;
   std::function<void(Replica&)> observer_;
   std::function<void()> on_idle_;
-  // The syncs that Process() has begun, until it passes them on together.
+  // Process() collects new syncs here, so that it can start them together.
   std::vector<SyncJob> new_syncs_;
   size_t running_syncs_ = 0;
   ReplicaDeadlines deadlines_;

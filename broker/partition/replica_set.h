@@ -67,7 +67,7 @@ class ReplicaSet {
   struct Options {
     ClusterId cluster_id;
     ShardScope shard;
-    // The number of the shard in the broker.
+    // Returns the index of this shard within its broker.
     int number = 0;
     Duration replica_lag_time_max;
     // How long the logs of deleted topics stay on disk.
@@ -75,8 +75,8 @@ class ReplicaSet {
     Duration retention_check_interval = Duration::Seconds(60);
     // The broker refuses new records while the disk has fewer free bytes than this.
     uint64_t free_bytes_min = 0;
-    // The total size of recently appended batches that stay in memory for all partitions.
-    // All shards of a broker have copies of one object.
+    // The total size of recently appended batches that stay in memory for all partitions. The
+    // shards of a broker share this memory limit.
     MemoryShare tail_memory{size_t{32} << 20};
     // All shards of a broker share this object.
     std::shared_ptr<CopyPace> copy_pace = std::make_shared<CopyPace>();

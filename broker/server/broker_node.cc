@@ -506,7 +506,8 @@ void BrokerNode::OnHeartbeatReply(const v1::BrokerHeartbeatReply& reply) {
   confirmations_.Add(session_->answered_heartbeat_sent_at(), LogIndex(reply.commit_index()));
   contact_service_.OnReply(reply, session_->answered_heartbeat_sent_at());
   RenewLease();
-  // The machine of a silent broker may also have the controller that this broker watches.
+  // A silent broker may share its machine with the controller from which this broker gets its
+  // metadata. So this broker switches to the controller that has just answered.
   if (!reply.suspicions().empty()) metadata_.SwitchTo(session_->endpoint());
   if (reply.may_stop() && shutdown_done_) std::exchange(shutdown_done_, nullptr)();
 }

@@ -73,8 +73,8 @@ class MetadataFollower : private MetadataWatch::Handler {
   const MetadataImage& image() const { return image_; }
   // Reports the commit index of the active controller, which heartbeats return.
   void SetActiveCommitIndex(LogIndex index);
-  // Moves the watch to the controller at `endpoint` unless it is there already. Call it with a
-  // controller that has just answered if the watched one may be on a dead machine.
+  // Gets the metadata from the controller at `endpoint` from now on. Call it if the machine of the
+  // current controller may be dead, and pass a controller that has just answered.
   void SwitchTo(const std::string& endpoint);
 
  private:

@@ -21,8 +21,8 @@ namespace {
 
 // An idle partition and a broker that hangs or is cut off look the same on a stream.
 constexpr Duration kSilenceCheckInterval = Duration::Seconds(3);
-// The cluster replaces a leader on a dead machine between these two times after its last message.
-// The consumer refreshes its metadata more often then.
+// If the machine of a leader dies, the cluster elects a new leader within this range of time after
+// the last message. The consumer refreshes its metadata more often during this range.
 constexpr Duration kEarliestFailover = Duration::Milliseconds(1500);
 constexpr Duration kLatestFailover = Duration::Seconds(4);
 constexpr Duration kFailoverCheckInterval = Duration::Milliseconds(400);

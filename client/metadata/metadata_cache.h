@@ -152,7 +152,7 @@ class MetadataCache {
   void Schedule();
   void Ask();
   void SendRequest();
-  // Selects a known broker that owes no answer. Returns false if there is none.
+  // Selects a known broker to which no request is in flight. Returns false if there is none.
   bool SelectUnasked();
   void Answered(const std::string& endpoint, MonotonicTime asked_at,
                 absl::StatusOr<v1::GetMetadataResponse> response);

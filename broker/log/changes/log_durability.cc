@@ -32,7 +32,7 @@ void LogDurability::SegmentChanged(Offset base, bool with_indexes) {
 }
 
 void LogDurability::Appended(const Segment& newest, const Buffer& batches) {
-  // A running sync must find the bytes as soon as it sees the new end.
+  // The bytes are copied first, because a running sync may read them as soon as the end has moved.
   copies_records_ =
       copies_records_ &&
       unsynced_->Add(newest.base_offset(), newest.size_bytes() - batches.size(), batches);

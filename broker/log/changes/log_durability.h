@@ -73,7 +73,7 @@ class LogDurability {
   // Forgets the changes of segments that are not among the `remaining` ones.
   void SegmentsRemoved(const Segments& remaining);
   void DirectoryChanged() { is_directory_dirty_ = true; }
-  // `batches` were appended to the newest segment.
+  // Reports that `batches` were appended to the newest segment.
   void Appended(const Segment& newest, const Buffer& batches);
   // An append has failed, or a new segment was started. A running sync does not cover what follows.
   void EndOfRunningSync() { appended_.reset(); }
@@ -124,7 +124,7 @@ class LogDurability {
   // Set to true when the log is truncated during a sync. The journal then does not write the
   // records that the sync has read.
   std::shared_ptr<std::atomic<bool>> is_sync_void_;
-  // New records are copied for the journal only while the last sync has used it.
+  // This copy of the new records is kept only if the last sync has used the journal.
   const std::shared_ptr<UnsyncedBytes> unsynced_ =
       std::make_shared<UnsyncedBytes>(LogSync::kMaxJournaledBytes);
   bool copies_records_ = false;

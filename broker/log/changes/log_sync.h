@@ -89,7 +89,7 @@ class LogSync {
   // The log end offset that the sync covers. Before the sync runs, this is the log end at the time
   // of BeginSync(). Afterwards it includes everything that was appended before the sync began.
   Offset covers() const { return covers_.offset; }
-  // The size of the records that the sync has made durable; 0 if it is not known.
+  // Returns the size of the records that the sync has made durable, or 0 if it is not known.
   uint64_t new_bytes() const { return newest_ == nullptr ? 0 : covers_.byte - new_from_; }
   size_t files() const { return files_.size(); }
 

@@ -12,8 +12,9 @@
 
 namespace conclave::log {
 
-// A copy of the last bytes of a log's newest segment, so that the journal need not read them from
-// the file. It is only a cache: it may lack any bytes, but it never has wrong ones. Thread-safe.
+// Keeps the last bytes of a log's newest segment in memory, so that the journal need not read them
+// from the file. It is only a cache: it may lack any bytes, but it never has wrong ones.
+// Thread-safe.
 class UnsyncedBytes {
  public:
   explicit UnsyncedBytes(uint64_t max_bytes) : max_bytes_(max_bytes) {}
@@ -24,7 +25,7 @@ class UnsyncedBytes {
   // Returns the bytes [from, to) of the segment, and forgets all bytes before `to`. Returns nullopt
   // if some of them are missing.
   std::optional<std::string> Take(Offset segment, uint64_t from, uint64_t to);
-  // Call this before the segment is truncated or replaced.
+  // Drops all bytes. Call this before the segment is truncated or replaced.
   void Clear();
 
  private:

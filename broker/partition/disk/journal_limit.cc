@@ -15,8 +15,8 @@ constexpr int64_t kSlowWriteFactor = 4;
 // A slow write must also take at least this long. Below that, the journal is still faster for
 // producers than syncs of their segments.
 constexpr Duration kSlowWrite = Duration::Milliseconds(5);
-// The disk is short of bandwidth if such writes take at least 1/6 of the time. They need not take
-// all of it, because larger appends use their segments in any case.
+// The disk is short of bandwidth if such writes take at least 1/6 of the time. The share is small
+// because the disk also writes larger appends, which never use the journal.
 constexpr int64_t kShortageDivisor = 6;
 // Common cloud volumes allow about 40 KiB for each operation. With much smaller syncs of segments,
 // the operations are used up before the bandwidth.
@@ -62,7 +62,7 @@ void JournalLimit::JudgeJournal(MonotonicTime now) {
   const bool is_short_of_bandwidth = period_.transfer_time * kShortageDivisor >= length;
   period_ = {now};
   if (!is_short_of_bandwidth || now < changed_at_ + journal_time_) return;
-  // If the bandwidth runs short again at once, the broker keeps to the segments for longer.
+  // If the bandwidth runs short again at once, the broker avoids the journal for a longer time.
   const bool is_back = now < changed_at_ + journal_time_ + kShortestChoice;
   segments_time_ = is_back ? Doubled(segments_time_) : kShortestChoice;
   if (!is_back) {

@@ -9,15 +9,17 @@
 
 namespace conclave::broker {
 
-// Decides how many new bytes of a log the journal takes, by what the disk is short of
-// (docs/decisions/0077-cheap-requests.md). The journal saves operations, but it writes each byte
-// twice. So it takes only tiny appends while the bandwidth of the disk is used up, and while the
-// syncs of segments are large enough to use the disk better.
+// Decides up to which size an append goes through the journal. That depends on whether the disk
+// lacks bandwidth or operations per second (docs/decisions/0077-cheap-requests.md). The journal
+// saves operations, but it writes each byte twice. So it takes only tiny appends while the
+// bandwidth of the disk is used up, and while the syncs of segments are large enough to use the
+// disk better.
 //
 // It has no I/O. Thread-safe.
 class JournalLimit {
  public:
-  // The limit while the disk is short of bandwidth. A sync of a segment writes a whole block, too.
+  // This is the limit while the disk is short of bandwidth. Below this size, a sync of the segment
+  // would save nothing, because it writes a whole block.
   static constexpr uint64_t kTinyBytes = 4 << 10;
 
   // `usual_bytes` is the limit at all other times.
@@ -35,10 +37,10 @@ class JournalLimit {
   void SegmentsSynced(uint64_t new_bytes);
 
  private:
-  // What has happened since `start`.
+  // The measurements since `start`.
   struct Period {
     MonotonicTime start;
-    // The time of the journal's writes that were large and slow.
+    // The total duration of the journal's large and slow writes.
     Duration transfer_time = Duration();
     uint64_t segment_syncs = 0;
     uint64_t segment_bytes = 0;
@@ -50,7 +52,7 @@ class JournalLimit {
   const uint64_t usual_bytes_;
   Mutex mutex_;
   bool prefers_segments_ ABSL_GUARDED_BY(mutex_) = false;
-  // The last change of `prefers_segments_`, and how long the new choice is kept.
+  // The time of the last change of `prefers_segments_`, and how long each choice is kept.
   MonotonicTime changed_at_ ABSL_GUARDED_BY(mutex_);
   Duration segments_time_ ABSL_GUARDED_BY(mutex_);
   Duration journal_time_ ABSL_GUARDED_BY(mutex_);

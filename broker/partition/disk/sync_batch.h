@@ -14,7 +14,7 @@
 
 namespace conclave::broker {
 
-// The syncs of segments that begin together. The write-back of many files starts at once, and then
+// Runs several syncs of segments together. The write-back of many files starts at once, and then
 // one or more threads sync one file after the other. The first sync usually commits the file
 // system's journal for all of them, and syncs that run at the same time share a flush of the disk.
 //
@@ -28,7 +28,7 @@ class SyncBatch {
   // After this time, a batch reports its finished syncs without waiting for the others.
   static constexpr std::chrono::milliseconds kLongTime{20};
 
-  // `limit` learns the sizes of the syncs, and must outlive this object.
+  // The batch reports the sizes of its syncs to `limit`, which must outlive this object.
   SyncBatch(std::vector<SyncJob> jobs, JournalLimit& limit)
       : jobs_(std::move(jobs)), limit_(limit) {}
 
@@ -37,7 +37,7 @@ class SyncBatch {
 
  private:
   std::optional<SyncJob> TakeNext();
-  // Returns true for the last job.
+  // Records the end of a job. Returns true if it was the last one.
   bool Finish(SyncJob job);
 
   Mutex mutex_;

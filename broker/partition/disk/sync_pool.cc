@@ -10,8 +10,8 @@
 namespace conclave::broker {
 namespace {
 
-// If a batch of syncs runs for longer than this, a second batch may start beside it. A second
-// one needs its own commit of the file system's journal.
+// If a batch of syncs runs for longer than this, a second batch may start beside it. It does not
+// start earlier, because each batch causes a commit of the file system's journal.
 constexpr std::chrono::milliseconds kLongBatch = SyncBatch::kLongTime;
 // This time replaces kLongBatch while the disk is short of bandwidth. Concurrent batches would all
 // end together, and the disk would then be idle until the producers have sent more.

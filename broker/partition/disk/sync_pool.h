@@ -54,7 +54,7 @@ class SyncPool : public SyncRunner {
   Next NextWork() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   // Waits until there is work that may start, or until the pool stops.
   void AwaitWork() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
-  // These release the lock while they work.
+  // These methods release the lock during disk I/O.
   void StartBatch() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void HelpBatch() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void WorkOn(std::shared_ptr<SyncBatch> batch) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
@@ -70,7 +70,8 @@ class SyncPool : public SyncRunner {
   Jobs syncs_ ABSL_GUARDED_BY(mutex_);
   // This queue has one entry for each further thread that a running batch can use.
   std::deque<std::shared_ptr<SyncBatch>> help_wanted_ ABSL_GUARDED_BY(mutex_);
-  // The number of threads that may still help. Helpers leave two threads for batches and tasks.
+  // The number of threads that may still join a running batch. Two threads always stay free for new
+  // batches and other tasks.
   int free_helpers_ ABSL_GUARDED_BY(mutex_);
   Jobs low_priority_ ABSL_GUARDED_BY(mutex_);
   bool low_priority_running_ ABSL_GUARDED_BY(mutex_) = false;

@@ -8,7 +8,7 @@ namespace {
 
 constexpr double kIncrease = 1.15;
 constexpr double kDecrease = 0.6;
-// The first limit of a broker without producers, in bytes per second.
+// A broker without producers starts with this limit, in bytes per second.
 constexpr double kRateWithoutProducers = 512 << 20;
 // Unused allowance is kept for this long.
 constexpr double kBurstSeconds = 0.1;
@@ -34,7 +34,7 @@ void CopyPace::Committed(Duration waited, MonotonicTime now) {
 size_t CopyPace::Allowance(MonotonicTime now) {
   const MutexLock lock(mutex_);
   Advance(now);
-  // Another shard may already have passed a later time than `now`.
+  // `filled_at_` may be later than `now`, because other shards read the clock independently.
   const Duration passed = std::max(now - filled_at_, Duration());
   filled_at_ = filled_at_ + passed;
   allowance_ = std::min(allowance_ + rate_ * passed.seconds(), rate_ * kBurstSeconds);

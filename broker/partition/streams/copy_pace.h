@@ -14,7 +14,7 @@ namespace conclave::broker {
 // Limits how fast a broker sends old records to replicas outside the ISR. Such a copy belongs to a
 // reassignment, or to a follower that catches up (docs/decisions/0078-copies-yield.md). The limit
 // falls while the producers of this broker or of a receiving broker are delayed, but never below a
-// floor. Otherwise it grows without end.
+// floor. While producers are not delayed, the limit rises and has no maximum.
 //
 // All shards of a broker share one object. It has no I/O. Thread-safe.
 class CopyPace {
@@ -44,7 +44,7 @@ class CopyPace {
   // Returns true if the senders of copies should slow down.
   bool AreProducersDelayed(MonotonicTime now);
 
-  // The length of all periods in which a copy has waited for the sake of producers.
+  // Returns the total time for which copies were slowed down to protect producers.
   Duration slowdown_time() const;
 
  private:
@@ -54,10 +54,10 @@ class CopyPace {
   mutable Mutex mutex_;
   ProducerDelay delay_ ABSL_GUARDED_BY(mutex_);
   bool is_delayed_ ABSL_GUARDED_BY(mutex_) = false;
-  // Both are bytes per second.
+  // The unit of both values is bytes per second.
   double floor_ ABSL_GUARDED_BY(mutex_) = kDefaultFloor;
   double rate_ ABSL_GUARDED_BY(mutex_) = kDefaultFloor;
-  // A token bucket. It is negative after a batch that was larger than the allowance.
+  // The bytes in the token bucket. The value is negative after a batch that exceeded the allowance.
   double allowance_ ABSL_GUARDED_BY(mutex_) = kDefaultFloor / 10;
   MonotonicTime filled_at_ ABSL_GUARDED_BY(mutex_);
   MonotonicTime period_start_ ABSL_GUARDED_BY(mutex_);

@@ -28,7 +28,7 @@ class CopyThrottle {
   void Sent(const PartitionId& id, size_t bytes);
   void Forget(const PartitionId& id) { buckets_.erase(id); }
 
-  // Adds a partition that waits for another limit.
+  // Adds a partition to the waiting ones although a different limit has stopped it.
   void Wait(const PartitionId& id) { waiting_.insert(id); }
   std::set<PartitionId> TakeWaiting() { return std::exchange(waiting_, {}); }
 

@@ -403,7 +403,7 @@ size_t FollowerStream::AllowanceOfMove(const Replica& replica) {
 }
 
 bool FollowerStream::IsPaced(const LeaderReplica& leader) const {
-  // Below its minimum, the partition refuses records until the copy is complete.
+  // A partition with too few in-sync replicas refuses records, so its copy must not be slowed down.
   return leader.HasMinimumIsr() && !leader.IsAwaited(*follower_);
 }
 

@@ -130,8 +130,8 @@ class FollowerStream : private MessageHandler<v1::FollowerMessage> {
   // the catch-up limit.
   absl::StatusOr<std::optional<log::LogRead>> ReadRecords(const Replica& replica, Offset next,
                                                           size_t max_bytes);
-  // Returns how many bytes the limits of copies allow now. If that is 0, the partition is offered
-  // again later.
+  // Returns how many bytes the stream may send now to a replica outside the ISR. If that is 0, the
+  // stream tries the partition again later.
   size_t AllowanceOfCopy(const Replica& replica);
   size_t AllowanceOfMove(const Replica& replica);
   // Returns true if the CopyPace applies to the copy.
@@ -152,7 +152,7 @@ class FollowerStream : private MessageHandler<v1::FollowerMessage> {
   bool closing_ = false;
   MonotonicTime last_received_;
   MonotonicTime last_sent_;
-  // When the stream has last sent records to a replica outside the ISR.
+  // The time at which the stream last sent records to a replica outside the ISR.
   std::optional<MonotonicTime> last_copy_;
   // The partitions that are being sent. Their logs agree up to the follower's position.
   PartitionTable<SessionState> sessions_;

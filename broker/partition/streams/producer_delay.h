@@ -9,14 +9,14 @@
 namespace conclave::broker {
 
 // Notices that producers wait longer for their acknowledgements while replicas are copied. It
-// compares the geometric mean of each period with that of earlier periods without a copy. It has no
-// I/O. Not thread-safe.
+// compares the geometric mean of the waiting times in each period with that of earlier periods
+// without a copy. It has no I/O. Not thread-safe.
 class ProducerDelay {
  public:
   // Producers count as delayed if their mean wait exceeds the usual one by this factor.
   static constexpr double kDelayFactor = 1.4;
   // After this time, all copies have slowed down as far as they can. If producers are still
-  // delayed, the cause is a different one, and their present times become the usual ones.
+  // delayed, copies are not the cause, and the class accepts the current waiting times as normal.
   static constexpr Duration kLongestDelay = Duration::Seconds(10);
 
   // Reports the time that a produce request has waited for its commit.

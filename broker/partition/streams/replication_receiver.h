@@ -79,8 +79,8 @@ class ReplicationReceiver {
   std::map<BrokerId, absl::Status> UnreachableLeaders() const;
   // Returns how many messages have arrived from a leader.
   uint64_t MessagesFrom(BrokerId leader) const;
-  // Returns ClientStream::ReceivedFromServer() of a stream to a leader, which is the same for all
-  // shards; 0 if no stream is open.
+  // Returns how many bytes have arrived on the connection to a leader, which all shards share.
+  // Returns 0 if this shard has no stream to it.
   uint64_t BytesFrom(BrokerId leader) const;
 
  private:

@@ -88,7 +88,7 @@ class SendScheduler {
   std::vector<PartitionId> high_watermarks_;
   size_t left_in_message_ = 0;
   MonotonicTime last_message_;
-  // The time before which TakeHighWatermarks() adds nothing to a message with other contents.
+  // Before this time, TakeHighWatermarks() adds nothing to a message that has other contents.
   MonotonicTime next_addition_;
   Duration delay_ = kHighWatermarkDelay;
 };

@@ -25,8 +25,8 @@ void ContactKeeper::OnReply(const v1::BrokerHeartbeatReply& reply, MonotonicTime
   }
   const MonotonicTime until = sent_at + Duration::Milliseconds(reply.contact_lease_ms());
   if (!had_limit) {
-    // Until now, this broker had no time limit for its contact. The first lease can only end its
-    // leaderships earlier, so it need not wait until the broker has the controller's metadata.
+    // So far this broker has led its partitions without a contact lease. The first lease only adds
+    // a restriction, so it can begin before the broker has applied the controller's metadata.
     Begin(until);
     AskAt(until - limit_ / 2);
   }

@@ -24,8 +24,8 @@ class ContactKeeper {
   struct Events {
     // Returns the other unfenced brokers, in the order in which this broker prefers to ask them.
     std::function<std::vector<BrokerId>()> witnesses;
-    // Asks a broker for a lease, and waits at most for the given time. Must call the function
-    // later with the length of the lease if the broker answers.
+    // Asks a broker for a lease, and waits at most for the given time. If the broker answers, the
+    // callback must be called later with the length of the lease.
     std::function<void(BrokerId, Duration, std::function<void(Duration)>)> ask;
     // Called with each new lease, which replaces the previous one. Extensions cause no call.
     std::function<void(const ContactLease&)> on_lease;
@@ -50,7 +50,8 @@ class ContactKeeper {
   Executor& executor_;
   // The controller's silence limit; zero if the broker needs no lease.
   Duration limit_;
-  // The ends of the controller's leases, which wait until their commit indexes are applied.
+  // The end times of the controller's leases. A lease takes effect when the broker has applied the
+  // commit index that came with it.
   MetadataConfirmations lease_ends_;
   ContactLease lease_;
   TimerId timer_;

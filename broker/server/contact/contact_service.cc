@@ -63,7 +63,8 @@ void ContactService::Ask(BrokerId witness, Duration timeout,
                  const absl::StatusOr<v1::RenewContactResponse>& response) {
                if (response.ok())
                  return granted(Duration::Milliseconds(response->contact_lease_ms()));
-               // The keeper asks again, and the shards log a warning if the lease ends.
+               // A failure needs no warning here. The ContactKeeper retries, and the shards warn if
+               // the lease ends.
                VLOG(1) << "broker " << witness
                        << " has not renewed the contact lease: " << Describe(response.status());
              });

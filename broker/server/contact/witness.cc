@@ -6,13 +6,14 @@
 namespace conclave::broker {
 namespace {
 
-// These times are parts of the silence limit. Two measurements are at least a quarter apart. A
-// measurement that is more than an eighth late shows that this broker was paused or overloaded, so
-// the silence may be its own fault.
+// Two measurements are at least a quarter of the silence limit apart. A measurement that is late by
+// more than an eighth of the limit shows that this broker was paused or overloaded, so the silence
+// may be its own fault.
 constexpr int64_t kWatchesPerLimit = 4;
 constexpr int64_t kDelaysPerLimit = 8;
-// The controller accepts a confirmation for at most one limit. The second one gives the metadata
-// time to arrive, which then shows that the suspect is fenced.
+// After a confirmation, this broker refuses leases for twice the silence limit. The controller may
+// use the confirmation during the first half. The second half lets the metadata arrive that fences
+// the suspect.
 constexpr int64_t kLimitsOfRefusal = 2;
 
 }  // namespace
@@ -30,8 +31,8 @@ void Witness::OnReply(const v1::BrokerHeartbeatReply& reply, MonotonicTime now) 
   for (const v1::Suspicion& suspicion : reply.suspicions()) {
     const BrokerId id(suspicion.broker_id());
     Suspect& suspect = suspects_[id];
-    // If `wait_ms` is positive after a confirmation, the controller has heard from the suspect
-    // since.
+    // A positive `wait_ms` after a confirmation means that the controller has heard from the
+    // suspect again.
     const auto known = before.find(id);
     if (known != before.end() && !(known->second.is_confirmed && suspicion.wait_ms() > 0)) {
       suspect = std::move(known->second);
@@ -60,7 +61,7 @@ Duration Witness::Grant(BrokerId broker, MonotonicTime now) {
 }
 
 std::vector<BrokerId> Witness::TakeDue(MonotonicTime now) {
-  // The controller would ignore the answers to such old questions.
+  // These suspicions are so old that the controller would ignore their confirmations.
   if (now > replied_at_ + limit_) suspects_.clear();
   std::vector<BrokerId> due;
   for (auto& [id, suspect] : suspects_) {

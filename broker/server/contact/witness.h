@@ -26,7 +26,7 @@ class Witness {
     uint64_t bytes = 0;
   };
 
-  // Takes the limit and the suspicions from a reply of the active controller.
+  // Reads the silence limit and the suspicions from a reply of the active controller.
   void OnReply(const v1::BrokerHeartbeatReply& reply, MonotonicTime now);
   // Adds the confirmed suspicions to a heartbeat that is sent now.
   void AddConfirmations(MonotonicTime now, v1::BrokerHeartbeat& heartbeat);

@@ -231,7 +231,7 @@ void AddShardMetrics(ReplicaSet& replicas, Executor& executor, ShardSamples& res
   samples.Add(kDamaged, static_cast<double>(replicas.partitions().Troubled().size()));
   samples.Add(kFileReads, static_cast<double>(replicas.reads().finished()));
   samples.Add(kWaitingReads, static_cast<double>(replicas.reads().waiting()));
-  // All shards share the pace.
+  // All shards share one CopyPace, so only the first shard reports it.
   if (replicas.number() == 0)
     samples.Add(kCopySlowdowns, replicas.copy_pace().slowdown_time().seconds());
   samples.Add(kRepairs, static_cast<double>(replicas.damage_repair().repairs()));

@@ -97,7 +97,7 @@ std::vector<ShardExecutors> BrokerThreads::AddShards(int count,
                        {one_of(urgent_readers)},
                        {one_of(appends), one_of(removals), one_of(other_changes)},
                        one_of(compressors)});
-    // A busy shard can use all readers. Each shard begins with another one.
+    // A busy shard can use all reader threads. Each shard prefers a different one.
     shard.readers.insert(shard.readers.end(), readers.begin(), readers.end());
     std::rotate(readers.begin(), readers.begin() + 1, readers.end());
   }

@@ -21,7 +21,7 @@ ThreadPlan ThreadPlan::For(const BrokerConfig& config, int directories, int cpus
 ThreadPlan::Workers ThreadPlan::WorkersFor(const BrokerConfig& config, int shards) {
   const auto one_for_every = [shards](int count) { return (shards + count - 1) / count; };
   const int all_readers = std::max(config.read_threads, one_for_every(2));
-  // A shard uses only one of the urgent readers.
+  // A shard uses only one thread for urgent reads, so more threads than shards would be idle.
   const int urgent_readers = std::clamp(all_readers / 4, 1, shards);
   return {.syncs = std::max(config.sync_threads, one_for_every(4)),
           .urgent_readers = urgent_readers,

@@ -22,8 +22,8 @@ class SessionRoutes {
   using Parts = std::map<int, v1::FetchSessionRequest>;
 
   // Returns a request for each shard that has partitions now. It is not incremental if the shard
-  // had none before. Returns INVALID_REQUEST if the session gets too large. The size
-  // limit is divided among `busy_shards`: so many shards have had records for the last response.
+  // had none before. Returns INVALID_REQUEST if the session gets too large. The size limit is
+  // divided by `busy_shards`, the number of shards that had records for the last response.
   absl::StatusOr<Parts> Split(v1::FetchSessionRequest request, const ShardFinder& finder,
                               size_t busy_shards = SIZE_MAX);
 

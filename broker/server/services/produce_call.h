@@ -42,7 +42,7 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
     VerificationQueue* verifications = nullptr;
     // This may be missing only in tests whose topics have no compression.type.
     RecompressionQueue* recompressions = nullptr;
-    // Learns how long requests with acks=all take. May be nullptr.
+    // The call reports to this object how long a request with acks=all took. May be nullptr.
     CopyPace* copy_pace = nullptr;
   };
   using Answer = std::function<void(v1::ProduceResponse)>;

@@ -14,7 +14,8 @@
 
 namespace conclave::broker {
 
-// The threads of one shard. Other shards of its directory may use all of them but the first.
+// The threads of one shard. Only the first one belongs to this shard alone; the shards of a
+// directory may share the others.
 struct ShardExecutors {
   // Owns the partitions of the shard.
   Executor* partitions = nullptr;

@@ -46,7 +46,7 @@ class Shard {
     Transport& transport;
     Random random;
     ControllerCallers controllers;
-    // The number of shards. Each gets this part of the budgets that they do not share.
+    // The number of shards. A budget that the shards do not share is divided by this number.
     int shards = 0;
     // See ProducerExpiry::Options::all_entries.
     std::shared_ptr<std::atomic<int64_t>> producer_entries =
@@ -56,7 +56,7 @@ class Shard {
     // See TailMemoryOf().
     MemoryShare tail_memory{0};
   };
-  // Returns the memory for the newest batches of a broker with so many shards.
+  // Returns the memory in which a broker with `shards` shards keeps its newest batches.
   static MemoryShare TailMemoryOf(const BrokerConfig& config, int shards);
   // The state of the shard that must be polled, because no event reports its changes.
   struct Condition {

@@ -78,7 +78,7 @@ class ThreadExecutor::Impl : public std::enable_shared_from_this<Impl> {
       if (stopping_) return id;
       timers_.emplace(std::make_pair(when, id), std::move(task));
       due_.emplace(id, when);
-      // The thread looks at the timers again when it wakes up.
+      // The thread checks the timers when it wakes up, so only an earlier timer must wake it.
       is_earlier = when < sleeps_until_;
       if (is_earlier) sleeps_until_ = when;
     }
@@ -268,7 +268,8 @@ class ThreadExecutor::Impl : public std::enable_shared_from_this<Impl> {
     due_.clear();
   }
 
-  // Not nullptr while this thread runs a task that postpones its visits.
+  // While this thread runs a task, this collects the executors to which the task lends the thread.
+  // It is nullptr if the task must lend the thread at once.
   static inline thread_local Visits* visits_ = nullptr;
 
   const ThreadExecutor& owner_;

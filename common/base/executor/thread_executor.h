@@ -22,9 +22,10 @@ class ThreadExecutor : public Executor {
     // Allows other threads to run tasks through LendingScope. Set this only if all tasks are short.
     // A lent thread runs a few tasks; the executor's own thread runs the rest.
     //
-    // A task of such an executor may have a LendingScope for another one. Its thread then goes
-    // there only after the waiting tasks of this executor, so that the other executor gets their
-    // work together. If they take long, the thread wakes the other executor instead.
+    // A task of such an executor may open a LendingScope for another executor. The thread first
+    // finishes the waiting tasks of this executor, and then runs those of the other one in one
+    // batch. If the waiting tasks take long, the thread wakes the other executor's own thread
+    // instead.
     bool takes_lent_threads = false;
     // Keeps the executor's own thread from running tasks of other executors, which might block it.
     bool keeps_own_thread = false;

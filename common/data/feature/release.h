@@ -22,6 +22,9 @@ inline constexpr FeatureLevel kBalanceLevel = 3;
 inline constexpr FeatureLevel kSettingsLevel = 4;
 // From this level on, the cluster keeps a deleted topic for some time, so that it can be undeleted.
 inline constexpr FeatureLevel kUndeleteLevel = 4;
+// From this level on, the leaderships of a broker end when no node has heard from it for the
+// silence limit (docs/decisions/0076-dead-machines.md).
+inline constexpr FeatureLevel kContactLeaseLevel = 4;
 // Only programs that are built for tests support this level. It includes all real ones.
 inline constexpr FeatureLevel kTestLevel = 1000;
 

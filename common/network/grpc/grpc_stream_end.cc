@@ -12,7 +12,8 @@ constexpr size_t kMaxUndeliveredBytes = 1 << 20;
 // The memory of an open call, and that of a waiting message in addition to its bytes, roughly.
 constexpr size_t kCallBytes = 16 << 10;
 constexpr size_t kMessageOverheadBytes = 512;
-// Only a small write on a stream that is not busy may end without a poller thread.
+// The calling thread completes a write itself only if the message is small and the stream is not
+// busy. Otherwise a poller thread does that.
 constexpr size_t kSmallMessageBytes = 32 << 10;
 constexpr Duration kBusyWriteInterval = Duration::Microseconds(200);
 

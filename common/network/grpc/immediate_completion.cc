@@ -10,7 +10,7 @@
 namespace conclave::grpc_transport {
 namespace {
 
-// Passes an event to the poller threads after all, and then deletes itself.
+// Returns an event of another operation to the completion queue, and then deletes itself.
 class ReturnedEvent final : public Completion {
  public:
   ReturnedEvent(Completion& completion, bool ok) : completion_(completion), ok_(ok) {}
@@ -23,7 +23,7 @@ class ReturnedEvent final : public Completion {
   void OnCompleted(bool) override {
     Completion& completion = completion_;
     const bool ok = ok_;
-    // This waits until the other thread has left the alarm.
+    // Taking the lock waits until the thread that has set the alarm no longer uses it.
     mutex_.Lock();
     mutex_.Unlock();
     delete this;
@@ -48,7 +48,7 @@ std::optional<bool> StartAndTakeCompletion(grpc::CompletionQueue& queue, void* t
   int succeeded = 0;
   if (grpc_completion_queue_thread_local_cache_flush(queue.cq(), &taken, &succeeded) == 0)
     return std::nullopt;
-  // The queue takes the same step before it returns an event.
+  // CompletionQueue::Next() takes the same step before it returns an event.
   bool ok = succeeded != 0;
   if (!static_cast<grpc::internal::CompletionQueueTag*>(taken)->FinalizeResult(&taken, &ok))
     return std::nullopt;

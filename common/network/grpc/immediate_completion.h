@@ -15,7 +15,7 @@ namespace conclave::grpc_transport {
 // on the calling thread, this returns its result, and the queue gets no event for it. That saves
 // the wake-up of a poller thread. Otherwise this returns nullopt, and the event arrives as usual.
 //
-// The tags of all operations on the queue must be Completions. None is called by this function.
+// The tags of all operations on the queue must be Completions. This function calls none of them.
 std::optional<bool> StartAndTakeCompletion(grpc::CompletionQueue& queue, void* tag,
                                            absl::FunctionRef<void()> start);
 

@@ -8,8 +8,8 @@ namespace {
 // A broker that pauses for one second may be silent for 1.5 s, because its last heartbeat may be
 // half a second old when the pause begins.
 constexpr Duration kLeastLimit = Duration::Seconds(2);
-// A confirmation counts for this long after its question. The witness refuses contact leases for at
-// least twice as long.
+// A confirmation is valid for this long after the controller has asked for it. The witness refuses
+// contact leases for at least twice as long.
 constexpr Duration kConfirmationLifetime = kLeastLimit;
 
 }  // namespace
@@ -61,8 +61,8 @@ void SilentBrokers::FillReply(BrokerId broker, Duration quorum_silence, Monotoni
   const auto removed = removed_at_.find(broker);
   const bool is_being_fenced =
       removed != removed_at_.end() && removed->second.value() > reply.commit_index();
-  // Another controller may have become active since the majority last answered, and may count the
-  // limit from then.
+  // Another controller may have become active since a majority last answered. It would count the
+  // broker's silence from that time, so the lease is shorter by `quorum_silence`.
   if (!is_being_fenced && quorum_silence < limit_)
     reply.set_contact_lease_ms((limit_ - quorum_silence).milliseconds());
   if (!members_.contains(broker)) return;

@@ -11,10 +11,6 @@
 
 namespace conclave::controller {
 
-// From this level on, the leaderships of a broker end when no node has heard from it for the
-// silence limit.
-inline constexpr FeatureLevel kContactLeaseLevel = 4;
-
 // Returns how long no node must have heard from a broker before the controller fences it. Returns
 // zero below kContactLeaseLevel, because older brokers keep their leases for a session timeout.
 Duration SilenceLimit(Duration session_timeout, FeatureLevel level);
@@ -29,7 +25,7 @@ class SilentBrokers {
  public:
   // Forgets all brokers. Call it when the controller becomes active in `term`.
   void Reset(Term term);
-  // Zero turns the suspicions off.
+  // Sets the silence limit. With zero, the controller suspects no broker.
   void SetLimit(Duration limit) { limit_ = limit; }
 
   // Reports a broker that is unfenced. Does nothing if the broker is known as unfenced.

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "controller/core/brokers/silent_brokers.h"
+#include "common/data/feature/release.h"
 #include "tests/simulation/cluster/scenario.h"
 
 namespace conclave::cluster_sim {
@@ -183,7 +183,7 @@ class DeadMachineBelowTheLevelScenario : public DeadMachineScenario {
 
   static ControlPlane::Options OldOptions() {
     ControlPlane::Options options = OptionsOf(3, true);
-    options.release.highest_level = controller::kContactLeaseLevel - 1;
+    options.release.highest_level = kContactLeaseLevel - 1;
     return options;
   }
 };
