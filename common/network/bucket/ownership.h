@@ -1,0 +1,48 @@
+#ifndef CONCLAVE_COMMON_NETWORK_BUCKET_OWNERSHIP_H_
+#define CONCLAVE_COMMON_NETWORK_BUCKET_OWNERSHIP_H_
+
+#include <cstdint>
+#include <optional>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "common/base/executor/future.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/strong_int.h"
+#include "common/network/bucket/bucket_client.h"
+
+namespace conclave::bucket {
+
+// Only one cluster may write to a bucket. That cluster has created the object with the highest
+// number in the folder owners/. A cluster that is restored from the bucket takes the next number.
+// docs/decisions/0079-records-in-a-bucket.md explains why this protects it from the old cluster.
+
+// Owners are numbered from 1.
+using OwnerNumber = StrongInt<struct OwnerNumberTag, int32_t>;
+
+struct Owner {
+  OwnerNumber number;
+  ClusterId cluster;
+  // The quorum of the cluster at the time of its claim.
+  QuorumId quorum;
+
+  friend bool operator==(const Owner&, const Owner&) = default;
+};
+
+// In all functions, `client` must outlive the future.
+
+// Returns the present owner; nullopt if the bucket has none.
+Future<absl::StatusOr<std::optional<Owner>>> FindOwner(BucketClient& client);
+
+// Makes `owner` the owner of the bucket. Its number must be 1, or one more than that of the owner
+// that it replaces. Returns POLICY_VIOLATION if another cluster was faster. After any other error,
+// the claim may have succeeded, and the call can be repeated.
+Future<absl::Status> ClaimBucket(BucketClient& client, Owner owner);
+
+// Returns OK if `owner` was still the owner at some moment during this call. Returns
+// POLICY_VIOLATION if it was not.
+Future<absl::Status> CheckOwner(BucketClient& client, Owner owner);
+
+}  // namespace conclave::bucket
+
+#endif  // CONCLAVE_COMMON_NETWORK_BUCKET_OWNERSHIP_H_
