@@ -8,7 +8,7 @@ import tempfile
 from google.protobuf import descriptor_pb2, descriptor_pool
 
 # CheckLevel() sees these messages before they are stored, so they can get fields of higher levels.
-GATED = ("MetadataBatch", "MetadataSnapshot", "GroupRecordKey", "GroupRecordValue")
+GATED = ("MetadataBatch", "MetadataSnapshot", "GroupRecordKey", "GroupRecordValue", "TierRoot", "TierPage", "TierIndex")
 # The code that stores these does not know the feature level. Add a gate before you extend them.
 NOT_GATED = ("RaftEntry", "HardState", "LogPrefix", "VoterSet", "JournalGroup")
 PACKAGE = "conclave.v1."

@@ -120,3 +120,18 @@ build_with_estimate() (  # build_with_estimate TARGET...
   # shellcheck disable=SC2086
   run_bazel_with_estimate "$events" build "$@" $libraries
 )
+
+# Installs packages of conda-forge into a cache directory, and puts their programs into PATH.
+use_conda_packages() {
+  local cache=${CONCLAVE_PACKAGE_CACHE:-$HOME/.cache/conclave-package} directory
+  directory=$cache/conda-$(echo "$*" | sha256sum | cut -c1-12)
+  if [ ! -e "$directory/complete" ]; then
+    command -v micromamba >/dev/null ||
+      fail "micromamba is missing; this test uses it to install from conda-forge: $*"
+    message "installing into $directory: $*"
+    rm -rf "$directory"
+    micromamba create --yes --quiet --prefix "$directory" --override-channels --channel conda-forge "$@" >&2
+    touch "$directory/complete"
+  fi
+  export PATH="$directory/bin:$PATH"
+}

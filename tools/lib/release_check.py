@@ -30,6 +30,7 @@ PARTS = {
     "simulation": "tools/simulate --seconds 1800",
     "soak": 'tools/soak --minutes 30 --dir "$OUTPUT"',
     "judges": "tests/compat/run",
+    "object-stores": "tests/bucket/run",
     "packages": "tests/package/run",
     "upgrade": 'release=$(tools/lib/build-release) && tests/upgrade/run "$release"/*.tar.gz',
 }

@@ -13,7 +13,7 @@ constexpr int64_t kMinPlausibleMs = 100'000'000'000;
 
 // Returns `timestamp_ms` if it is plausible, and otherwise the time of the last write to `segment`.
 WallTime PlausibleTime(std::optional<int64_t> timestamp_ms, const Segment& segment, WallTime now) {
-  if (timestamp_ms && *timestamp_ms <= now.unix_millis() && *timestamp_ms >= kMinPlausibleMs) {
+  if (timestamp_ms && IsPlausibleTimestamp(*timestamp_ms, now)) {
     return WallTime::FromUnixMillis(*timestamp_ms);
   }
   return segment.LastWritten().value_or(now);
@@ -26,6 +26,10 @@ bool IsTooOld(const Segment& segment, const LogConfig& config, WallTime now) {
 }
 
 }  // namespace
+
+bool IsPlausibleTimestamp(int64_t timestamp_ms, WallTime now) {
+  return timestamp_ms <= now.unix_millis() && timestamp_ms >= kMinPlausibleMs;
+}
 
 bool IsNewestSegmentAged(const LogFiles& log, WallTime now) {
   const auto first = log.active().first_timestamp_ms();

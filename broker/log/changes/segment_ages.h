@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_BROKER_LOG_CHANGES_SEGMENT_AGES_H_
 #define CONCLAVE_BROKER_LOG_CHANGES_SEGMENT_AGES_H_
 
+#include <cstdint>
 #include <vector>
 
 #include "broker/log/changes/log_files.h"
@@ -16,6 +17,9 @@ namespace conclave::log {
 // or so small that it must be in seconds instead of milliseconds, the time of the last write to the
 // segment counts instead. Otherwise such a timestamp would keep the segment for years, or delete it
 // at once.
+
+// Returns true if the age of records may be computed from this timestamp.
+bool IsPlausibleTimestamp(int64_t timestamp_ms, WallTime now);
 
 // Returns true if the newest segment has records and has reached the age `segment.ms`.
 bool IsNewestSegmentAged(const LogFiles& log, WallTime now);

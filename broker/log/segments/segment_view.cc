@@ -12,17 +12,8 @@
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/record/batch_check.h"
-#include "common/data/record/batch_reader.h"
-#include "common/data/record/record_view.h"
 
 namespace conclave::log {
-namespace {
-
-// The maximum size to which a search by timestamp decompresses a batch. The limit equals the size
-// of the largest possible uncompressed batch.
-constexpr size_t kMaxUnpackedForTimestampSearch = size_t{32} << 20;
-
-}  // namespace
 
 absl::Status SegmentView::DamageAt(uint64_t position, Offset first_missing,
                                    const std::string& what) const {
@@ -224,28 +215,7 @@ absl::StatusOr<std::optional<TimestampedOffset>> SegmentView::FindTimestampIn(
     return DamageError({file().path(), batch.position, header.base_offset, header.next_offset(),
                         std::string(checked.status().message())});
   }
-  auto reader = BatchReader::Open(buffer, kMaxUnpackedForTimestampSearch);
-  absl::Status status = reader.status();
-  if (reader.ok()) reader->IgnoreExcessHeaders();
-  Offset unread = header.base_offset;
-  RecordView record;
-  while (status.ok()) {
-    const auto more = reader->Next(record);
-    status = more.status();
-    if (!status.ok()) break;
-    if (!*more || record.offset >= limit) return std::nullopt;
-    if (record.timestamp_ms >= timestamp_ms && record.offset >= from) {
-      return TimestampedOffset{record.offset, record.timestamp_ms, header.leader_epoch};
-    }
-    unread = record.offset + 1;
-  }
-  // The record with the requested timestamp may be one of those that cannot be read. Therefore
-  // return the offset of the first unreadable record. This is too early for some readers, but a
-  // later offset could skip records silently.
-  LOG(WARNING) << file().path() << ": " << status.message();
-  const Offset offset = std::max(unread, from);
-  if (offset >= std::min(limit, header.next_offset())) return std::nullopt;
-  return TimestampedOffset{offset, header.max_timestamp_ms, header.leader_epoch};
+  return FindTimestampInBatch(buffer, timestamp_ms, from, limit, file().path());
 }
 
 absl::Status SegmentView::VisitHeaders(Offset from,

@@ -13,18 +13,13 @@
 #include "absl/status/statusor.h"
 #include "broker/log/segments/batch_scanner.h"
 #include "broker/log/segments/index_view.h"
+#include "broker/log/segments/timestamp_search.h"
 #include "common/base/buffer/buffer.h"
 #include "common/base/fs/file_system.h"
 #include "common/base/types/ids.h"
 #include "common/data/record/batch_header.h"
 
 namespace conclave::log {
-
-struct TimestampedOffset {
-  Offset offset;
-  int64_t timestamp_ms = 0;
-  LeaderEpoch leader_epoch;
-};
 
 // Reads the batches that a Segment had at one moment. The view shares ownership of the files, so
 // it may run on another thread while the segment grows or is deleted. If the segment is truncated

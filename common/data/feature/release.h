@@ -25,6 +25,8 @@ inline constexpr FeatureLevel kUndeleteLevel = 4;
 // From this level on, the leaderships of a broker end when no node has heard from it for the
 // silence limit (docs/decisions/0076-dead-machines.md).
 inline constexpr FeatureLevel kContactLeaseLevel = 4;
+// This level adds the objects that hold the records of partitions in a bucket.
+inline constexpr FeatureLevel kTierLevel = 4;
 // Only programs that are built for tests support this level. It includes all real ones.
 inline constexpr FeatureLevel kTestLevel = 1000;
 

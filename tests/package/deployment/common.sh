@@ -1,21 +1,6 @@
 # Functions for chart_test and compose_test.
 . "$(dirname "${BASH_SOURCE[0]}")/../../../tools/lib/common.sh"
 
-# Installs packages of conda-forge into a cache directory, and puts their programs into PATH.
-use_conda_packages() {
-  local cache=${CONCLAVE_PACKAGE_CACHE:-$HOME/.cache/conclave-package} directory
-  directory=$cache/conda-$(echo "$*" | sha256sum | cut -c1-12)
-  if [ ! -e "$directory/complete" ]; then
-    command -v micromamba >/dev/null ||
-      fail "micromamba is missing; this test uses it to install from conda-forge: $*"
-    message "installing into $directory: $*"
-    rm -rf "$directory"
-    micromamba create --yes --quiet --prefix "$directory" --override-channels --channel conda-forge "$@" >&2
-    touch "$directory/complete"
-  fi
-  export PATH="$directory/bin:$PATH"
-}
-
 # Runs a Python test of this folder. The test has its own network, mounts and processes, so it can
 # use fixed ports, and nothing of it remains when it ends.
 run_isolated() {  # run_isolated FILE

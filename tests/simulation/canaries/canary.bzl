@@ -72,3 +72,17 @@ def log_canary(name, source, cases = "crash_cases"):
         tags = ["canary"],
         deps = [name],
     )
+
+def tier_canary(name, source):
+    """Tests that the simulation of the tier detects the bug in <name>.edit.
+
+    Args:
+      name: the name of the edit.
+      source: the changed source file. It must be one of the `separate_srcs` of its library.
+    """
+    _faulty_library(name, source, [":log_canary_main", "//tests/simulation/tier:cases"])
+    conclave_cc_test(
+        name = name + "_canary_test",
+        tags = ["canary"],
+        deps = [name],
+    )

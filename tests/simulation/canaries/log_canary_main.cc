@@ -1,5 +1,5 @@
-// Runs a test of the log with a deliberate bug, which is linked instead of the correct code. The
-// test must fail.
+// Runs a test of the log or of the tier with a deliberate bug, which is linked instead of the
+// correct code. The test must fail.
 #include <glog/logging.h>
 #include <gtest/gtest.h>
 #include <unistd.h>

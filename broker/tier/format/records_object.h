@@ -1,0 +1,50 @@
+#ifndef CONCLAVE_BROKER_TIER_FORMAT_RECORDS_OBJECT_H_
+#define CONCLAVE_BROKER_TIER_FORMAT_RECORDS_OBJECT_H_
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "broker/log/derived/aborted_transactions.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/types/time.h"
+#include "conclave/v1/tier_records.pb.h"
+
+namespace conclave::tier {
+
+// The description of consecutive batches that become one object.
+struct RecordsObject {
+  // `batches` must not be empty, and must lie below the last stable offset. `aborted` must have all
+  // aborted transactions that overlap them. A chunk has at most `chunk_bytes`, or a single batch.
+  // Returns CORRUPT_MESSAGE if a batch is damaged, or if offsets are missing between two of them.
+  static absl::StatusOr<RecordsObject> Describe(const Buffer& batches,
+                                                const log::AbortedTransactions& aborted,
+                                                size_t chunk_bytes, WallTime now);
+
+  // The extent lacks its `contents`.
+  v1::TierExtent extent;
+  v1::TierIndex index;
+  // The leader epochs of the batches.
+  std::vector<v1::TierEpoch> epochs;
+};
+
+// Returns Failure::kDamaged unless the chunks of `index` cover exactly the offsets and the bytes of
+// `extent`. `key` names the object.
+absl::Status CheckIndex(const v1::TierIndex& index, const v1::TierExtent& extent,
+                        const std::string& key);
+
+// A downloaded chunk whose checksums and offsets have been checked.
+struct Chunk {
+  // Returns Failure::kDamaged if `bytes` are not what `description` says.
+  static absl::StatusOr<Chunk> Open(const Buffer& bytes, const v1::TierChunk& description,
+                                    const std::string& key);
+
+  Buffer batches;
+  log::AbortedTransactions aborted;
+};
+
+}  // namespace conclave::tier
+
+#endif  // CONCLAVE_BROKER_TIER_FORMAT_RECORDS_OBJECT_H_

@@ -1,0 +1,118 @@
+#ifndef CONCLAVE_BROKER_TIER_PART_CACHE_H_
+#define CONCLAVE_BROKER_TIER_PART_CACHE_H_
+
+#include <cstddef>
+#include <deque>
+#include <functional>
+#include <list>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/executor/future.h"
+#include "common/base/executor/lifetime.h"
+#include "common/base/types/time.h"
+#include "common/network/bucket/bucket.h"
+#include "common/network/bucket/bucket_client.h"
+
+namespace conclave::tier {
+
+// A range of an object, and the function that checks and decodes its bytes.
+struct AnyPart {
+  // Parts with the same id must have the same type and the same value.
+  std::string id;
+  std::string key;
+  bucket::ByteRange range;
+  // The memory that the value needs, in bytes.
+  size_t weight = 0;
+  std::function<absl::StatusOr<std::shared_ptr<const void>>(const Buffer&)> decode;
+};
+
+// A part whose value has the type T.
+template <class T>
+struct Part : AnyPart {};
+
+// Downloads parts of objects, and keeps the recently used ones in memory. All readers of a part
+// share one download. The cache reserves the memory of a part before it downloads it, so downloads
+// wait if the memory is used up. It keeps no errors, and downloads a damaged part a second time.
+//
+// Not thread-safe; use it on the executor of `client`. Both must outlive the futures.
+class PartCache {
+ public:
+  template <class T>
+  using Loaded = absl::StatusOr<std::shared_ptr<const T>>;
+
+  // A single part that does not fit into `capacity_bytes` may exceed it.
+  PartCache(bucket::BucketClient& client, size_t capacity_bytes)
+      : client_(client), capacity_bytes_(capacity_bytes) {}
+
+  // Returns the value of the part, or the error of the bucket or of `decode`.
+  template <class T>
+  Future<Loaded<T>> Load(Part<T> part) {
+    const Loaded<void> value = co_await LoadAny(std::move(part));
+    if (!value.ok()) co_return value.status();
+    co_return std::static_pointer_cast<const T>(*value);
+  }
+  // Returns the value if it is in memory, and otherwise nullptr. This does not count as a use.
+  template <class T>
+  std::shared_ptr<const T> Peek(const Part<T>& part) const {
+    const auto entry = entries_.find(part.id);
+    return entry == entries_.end() ? nullptr
+                                   : std::static_pointer_cast<const T>(entry->second.value);
+  }
+  // Returns true if the part is in memory, or on its way.
+  bool Has(const AnyPart& part) const { return entries_.contains(part.id); }
+  // Starts to download a part that a reader will probably need. Returns false if there is no room.
+  // Such parts use at most half of the memory, and are kept for at least 30 s.
+  bool Prefetch(AnyPart part);
+
+  size_t used_bytes() const { return used_bytes_; }
+
+ private:
+  struct Entry {
+    AnyPart part;
+    // It is nullptr until the download has ended.
+    std::shared_ptr<const void> value;
+    std::optional<Future<Loaded<void>>> download;
+    std::vector<Future<Loaded<void>>::Promise> readers;
+    // True if the part was prefetched, and no reader has asked for it yet.
+    bool is_unread = false;
+    MonotonicTime loaded_at;
+    // The place of a loaded entry in `unread_` or in `used_`.
+    std::list<Entry*>::iterator place;
+  };
+
+  Future<Loaded<void>> LoadAny(AnyPart part);
+  Entry& Add(AnyPart part);
+  void MarkUsed(Entry& entry);
+  void ReleaseOldPrefetches();
+  // Removes the least recently used values until `bytes` fit. Returns false if they do not.
+  bool MakeRoom(size_t bytes);
+  void StartWaiting();
+  void Start(Entry& entry);
+  Future<Loaded<void>> Download(const AnyPart& part);
+  void Finish(Entry& entry);
+
+  bucket::BucketClient& client_;
+  const size_t capacity_bytes_;
+  std::map<std::string, Entry> entries_;
+  // The entries that wait for memory.
+  std::deque<Entry*> waiting_;
+  // The loaded entries, the oldest first.
+  std::list<Entry*> unread_;
+  std::list<Entry*> used_;
+  // Both sums include the running downloads.
+  size_t used_bytes_ = 0;
+  size_t unread_bytes_ = 0;
+  size_t downloads_ = 0;
+  Lifetime lifetime_;
+};
+
+}  // namespace conclave::tier
+
+#endif  // CONCLAVE_BROKER_TIER_PART_CACHE_H_

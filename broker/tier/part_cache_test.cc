@@ -1,0 +1,98 @@
+#include "broker/tier/part_cache.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <cstdint>
+
+#include "absl/status/status.h"
+#include "broker/tier/format/sealed_message.h"
+#include "common/network/bucket/bucket_error.h"
+#include "common/network/bucket/testing/bucket_world.h"
+
+namespace conclave::tier {
+namespace {
+
+class PartCacheTest : public testing::Test {
+ protected:
+  Part<std::string> PartOf(int number, size_t weight = 10) {
+    Part<std::string> part;
+    part.id = part.key = std::to_string(number);
+    world_.store.objects().emplace(part.key, "good");
+    part.range = {0, 4};
+    part.weight = weight;
+    part.decode = [](const Buffer& bytes) -> PartCache::Loaded<void> {
+      if (bytes.ToString() != "good") return DamagedObject("key", "it is bad");
+      return std::shared_ptr<const void>(std::make_shared<std::string>("value"));
+    };
+    return part;
+  }
+  absl::Status Load(int number, size_t weight = 10) {
+    return world_.Wait(cache_.Load(PartOf(number, weight))).status();
+  }
+  uint64_t Gets() const {
+    return world_.client.counters().requests.at(bucket::BucketRequest::Kind::kGet);
+  }
+
+  bucket::BucketWorld world_;
+  PartCache cache_{world_.client, 40};
+};
+
+TEST_F(PartCacheTest, ReadersShareADownloadEvenIfTheFirstOneLeaves) {
+  { const auto cancelled = cache_.Load(PartOf(1)); }
+  auto second = cache_.Load(PartOf(1));
+  EXPECT_EQ(Load(1), absl::OkStatus());
+  EXPECT_EQ(**world_.Wait(std::move(second)), "value");
+  EXPECT_EQ(Load(1), absl::OkStatus());
+  EXPECT_EQ(Gets(), 1u);
+}
+
+TEST_F(PartCacheTest, ManyReadersStayWithinTheCapacity) {
+  std::vector<Future<PartCache::Loaded<std::string>>> reads;
+  for (int i = 0; i < 100; ++i) reads.push_back(cache_.Load(PartOf(i)));
+  do {
+    ASSERT_LE(cache_.used_bytes(), 40u);
+  } while (world_.scheduler.RunOne());
+  for (auto& read : reads) EXPECT_TRUE(world_.Wait(std::move(read)).ok());
+}
+
+TEST_F(PartCacheTest, DropsTheLeastRecentlyUsedPartAndAcceptsAHugeOne) {
+  for (const int number : {1, 2, 3, 4, 1, 5}) EXPECT_EQ(Load(number), absl::OkStatus());
+  EXPECT_NE(cache_.Peek(PartOf(1)), nullptr);
+  EXPECT_EQ(cache_.Peek(PartOf(2)), nullptr);
+  EXPECT_EQ(Load(6, 1'000), absl::OkStatus());
+  EXPECT_EQ(Load(7), absl::OkStatus());
+  EXPECT_EQ(cache_.used_bytes(), 10u);
+}
+
+TEST_F(PartCacheTest, KeepsPrefetchedPartsForSomeTimeInHalfOfItsMemory) {
+  EXPECT_TRUE(cache_.Prefetch(PartOf(1)));
+  EXPECT_TRUE(cache_.Prefetch(PartOf(2)));
+  EXPECT_FALSE(cache_.Prefetch(PartOf(3)));
+  for (int i = 10; i < 20; ++i) EXPECT_EQ(Load(i), absl::OkStatus());
+  EXPECT_NE(cache_.Peek(PartOf(1)), nullptr);
+  world_.scheduler.RunFor(Duration::Seconds(31));
+  EXPECT_TRUE(cache_.Prefetch(PartOf(3)));
+}
+
+TEST_F(PartCacheTest, DownloadsADamagedPartAgainAndKeepsNoError) {
+  world_.store.objects()["1"] = "evil";
+  EXPECT_TRUE(cache_.Prefetch(PartOf(1)));
+  EXPECT_EQ(bucket::FailureOf(Load(1)), bucket::Failure::kDamaged);
+  EXPECT_EQ(Gets(), 2u);
+  EXPECT_EQ(cache_.used_bytes(), 0u);
+  world_.store.objects()["1"] = "good";
+  EXPECT_EQ(Load(1), absl::OkStatus());
+}
+
+TEST_F(PartCacheTest, RefusesAnInvalidKeyAndAnEndlessQueue) {
+  Part<std::string> invalid = PartOf(0);
+  invalid.key = "..";
+  EXPECT_EQ(bucket::FailureOf(world_.Wait(cache_.Load(invalid)).status()),
+            bucket::Failure::kRefused);
+  for (int i = 1; i <= 10'004; ++i) const auto cancelled = cache_.Load(PartOf(i));
+  EXPECT_EQ(bucket::FailureOf(Load(0)), bucket::Failure::kThrottled);
+}
+
+}  // namespace
+}  // namespace conclave::tier

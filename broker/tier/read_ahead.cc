@@ -1,0 +1,58 @@
+#include "broker/tier/read_ahead.h"
+
+#include <algorithm>
+
+#include "broker/tier/format/extents.h"
+#include "broker/tier/part_cache.h"
+#include "conclave/v1/tier_records.pb.h"
+
+namespace conclave::tier {
+namespace {
+
+// Each method returns false if the walk must end.
+struct Prefetcher {
+  bool Visit(const Extents& extents) {
+    for (auto extent = FirstEndingAfter(extents, from); extent != extents.end(); ++extent) {
+      if (!(extent->height() == 0 ? VisitObject(*extent) : VisitPage(*extent))) return false;
+    }
+    return true;
+  }
+
+  bool VisitPage(const v1::TierExtent& extent) {
+    const Part<v1::TierPage> part = manifest.PagePart(extent);
+    if (const auto page = manifest.cache().Peek(part)) return Visit(page->extents());
+    return Request(part, extent.record_bytes());
+  }
+
+  bool VisitObject(const v1::TierExtent& extent) {
+    const Part<v1::TierIndex> part = manifest.IndexPart(extent);
+    const auto index = manifest.cache().Peek(part);
+    if (index == nullptr) return Request(part, extent.record_bytes());
+    for (auto chunk = FirstEndingAfter(index->chunks(), from); chunk != index->chunks().end();
+         ++chunk) {
+      if (!Request(manifest.ChunkPart(extent, *chunk), chunk->size())) return false;
+    }
+    return true;
+  }
+
+  bool Request(const AnyPart& part, uint64_t record_bytes) {
+    // A tiny object counts as this size, which limits the number of requests.
+    constexpr uint64_t kLeastBytes = 512 << 10;
+    if (bytes_left == 0) return false;
+    bytes_left -= std::min(bytes_left, std::max(record_bytes, kLeastBytes));
+    return manifest.cache().Prefetch(part);
+  }
+
+  const Manifest& manifest;
+  Offset from;
+  uint64_t bytes_left;
+};
+
+}  // namespace
+
+void ReadAhead(const Manifest& manifest, Offset offset, uint64_t bytes) {
+  const auto root = manifest.cache().Peek(manifest.RootPart());
+  if (root != nullptr) Prefetcher{manifest, offset, bytes}.Visit(root->extents());
+}
+
+}  // namespace conclave::tier

@@ -1,0 +1,42 @@
+#include "broker/tier/root_search.h"
+
+#include <cstddef>
+#include <string>
+#include <utility>
+
+#include "broker/tier/format/extents.h"
+#include "broker/tier/format/object_name.h"
+#include "broker/tier/format/sealed_message.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/error/coroutine_macros.h"
+#include "common/network/bucket/bucket.h"
+
+namespace conclave::tier {
+namespace {
+
+// Old roots pile up only while the sweep cannot delete them.
+constexpr size_t kMaxListedRoots = 2'000'000;
+
+}  // namespace
+
+Future<absl::StatusOr<std::optional<FoundRoot>>> FindNewestRoot(bucket::BucketClient& client,
+                                                                PartitionId partition) {
+  CO_ASSIGN_OR_RETURN(
+      const auto objects,
+      co_await client.ListAll(FolderOf(partition, ObjectKind::kRoot), kMaxListedRoots));
+  std::optional<ObjectName> newest;
+  for (const bucket::ObjectInfo& object : objects) {
+    const auto name = ObjectName::Parse(object.key.substr(FolderOf(partition).size() + 1));
+    if (name && (!newest || name->IsNewerThan(*newest))) newest = name;
+  }
+  if (!newest) co_return std::optional<FoundRoot>();
+  const std::string key = KeyOf(partition, newest->ToString());
+  CO_ASSIGN_OR_RETURN(const Buffer bytes, co_await client.Get(key));
+  FoundRoot found;
+  CO_RETURN_IF_ERROR(Unseal(bytes, key, found.root));
+  CO_RETURN_IF_ERROR(CheckRoot(found.root, key));
+  found.pointer = PointerTo(found.root, *newest, bytes.size());
+  co_return std::optional(std::move(found));
+}
+
+}  // namespace conclave::tier

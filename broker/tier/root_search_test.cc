@@ -1,0 +1,27 @@
+#include "broker/tier/root_search.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "broker/tier/format/object_name.h"
+#include "broker/tier/testing/tier_world.h"
+#include "common/network/bucket/bucket_error.h"
+
+namespace conclave::tier {
+namespace {
+
+TEST(RootSearchTest, FindsTheCommittedPointerAndNeverFallsBackToAnOlderOne) {
+  TierWorld world;
+  EXPECT_FALSE(world.Wait(FindNewestRoot(world.client, world.partition))->has_value());
+  // The texts of the leader epochs 9 and 10 are sorted the wrong way.
+  for (int i = 0; i < 10; ++i) world.Fill(2);
+  world.store.objects()[FolderOf(world.partition, ObjectKind::kRoot) + "/notes.txt"] = "";
+  const auto found = *world.Wait(FindNewestRoot(world.client, world.partition));
+  EXPECT_EQ(found->pointer.DebugString(), world.pointer.DebugString());
+  world.store.objects()[KeyOf(world.partition, world.pointer.root().object())][0] ^= 1;
+  EXPECT_EQ(bucket::FailureOf(world.Wait(FindNewestRoot(world.client, world.partition)).status()),
+            bucket::Failure::kDamaged);
+}
+
+}  // namespace
+}  // namespace conclave::tier

@@ -1,0 +1,53 @@
+#ifndef CONCLAVE_BROKER_TIER_TIER_READER_H_
+#define CONCLAVE_BROKER_TIER_TIER_READER_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <utility>
+
+#include "absl/status/statusor.h"
+#include "broker/log/derived/aborted_transactions.h"
+#include "broker/log/log_reader.h"
+#include "broker/log/segments/timestamp_search.h"
+#include "broker/tier/manifest.h"
+#include "common/base/executor/future.h"
+#include "common/base/types/ids.h"
+#include "conclave/v1/tier_records.pb.h"
+
+namespace conclave::tier {
+
+struct TierRead {
+  // The batches share no memory with the cache.
+  log::LogRead read;
+  // The aborted transactions to which these batches may belong.
+  log::AbortedTransactions aborted;
+};
+
+// Reads records from the tier of a partition. It has no position, so that any number of clients can
+// share it. See Manifest for the errors and for the threads. It must outlive its futures.
+class TierReader {
+ public:
+  using Found = absl::StatusOr<std::optional<log::TimestampedOffset>>;
+
+  explicit TierReader(Manifest manifest) : manifest_(std::move(manifest)) {}
+
+  // Returns whole batches, starting with the one that contains `from`. They have at most
+  // `max_bytes`, but there is at least one. The reader prefetches the next records, and more of
+  // them if it has prefetched these. Returns INVALID_REQUEST if `from` is not in the tier.
+  Future<absl::StatusOr<TierRead>> Read(Offset from, size_t max_bytes) const;
+
+  // These two methods search the offsets from the log start to the end of the tier, like those of
+  // log::LogReader. Timestamps are not sorted, so search the tier before the local log.
+  Future<Found> FindTimestamp(int64_t timestamp_ms) const;
+  Future<Found> FindMaxTimestamp() const;
+
+ private:
+  Future<Found> FindInObject(v1::TierExtent extent, int64_t timestamp_ms, Offset from) const;
+
+  const Manifest manifest_;
+};
+
+}  // namespace conclave::tier
+
+#endif  // CONCLAVE_BROKER_TIER_TIER_READER_H_

@@ -1,0 +1,111 @@
+#ifndef CONCLAVE_BROKER_TIER_TIER_WRITER_H_
+#define CONCLAVE_BROKER_TIER_TIER_WRITER_H_
+
+#include <google/protobuf/message.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "broker/log/derived/aborted_transactions.h"
+#include "broker/tier/format/object_name.h"
+#include "broker/tier/manifest_edit.h"
+#include "broker/tier/part_cache.h"
+#include "broker/tier/retention.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/executor/future.h"
+#include "common/base/random/random.h"
+#include "common/data/feature/release.h"
+#include "common/data/metadata/partition.h"
+#include "common/data/tier/tier_commit.h"
+#include "common/network/bucket/bucket_client.h"
+#include "conclave/v1/replication.pb.h"
+#include "conclave/v1/tier_records.pb.h"
+
+namespace conclave::tier {
+
+// Changes the tier of one partition for its leader (docs/decisions/0079-records-in-a-bucket.md).
+// Each change uploads new objects, and then asks the controller to commit a new pointer. The writer
+// deletes nothing; see Sweep.
+//
+// Create at most one writer for each TierAuthority of a partition, and take the authority and the
+// pointer from the same state of the metadata. Only one call may run at a time. Destroying its
+// future has the same effect as an error.
+//
+// Not thread-safe; use it on the executor of its client. It must outlive its futures.
+class TierWriter {
+ public:
+  struct Options {
+    PartitionId partition;
+    TierAuthority authority;
+    FeatureLevel feature_level = kTierLevel;
+    size_t chunk_bytes = size_t{1} << 20;
+    int page_extents = 64;
+  };
+
+  // The references must outlive the writer.
+  struct Environment {
+    bucket::BucketClient& client;
+    PartCache& cache;
+    // Sends a commit to the controller. The future must become ready within a limited time.
+    std::function<Future<absl::Status>(TierCommit)> commit;
+    Random random;
+  };
+
+  struct Upload {
+    // See RecordsObject::Describe() for these two.
+    Buffer batches;
+    log::AbortedTransactions aborted;
+    // The state of the producers at the end of the batches.
+    v1::RememberedProducers producers;
+  };
+
+  TierWriter(Options options, Environment environment, v1::TierPointer committed)
+      : options_(options),
+        environment_(std::move(environment)),
+        pointer_(std::move(committed)),
+        must_adopt_(options.authority.owner > std::max(1, pointer_.owner())) {}
+
+  // The last pointer that is known to be committed.
+  const v1::TierPointer& pointer() const { return pointer_; }
+
+  // Returns true if Append() and Expire() may be called. Otherwise they return NOT_READY.
+  bool IsPrepared() const { return !must_adopt_ && !unconfirmed_; }
+  // Repeats a commit whose result is not known. If the pointer comes from an earlier owner of the
+  // bucket, continues the newest root in the bucket instead. Both may change pointer().
+  Future<absl::Status> Prepare();
+
+  // Adds batches that begin at the end of the tier. For a log that does not start at 0, call
+  // Expire() with its start first.
+  Future<absl::Status> Append(Upload upload);
+  // Sends no request unless the retention is due.
+  Future<absl::Status> Expire(Retention retention);
+
+ private:
+  absl::Status CheckPrepared() const;
+  ObjectName NewName(ObjectKind kind, int64_t first_offset, int64_t generation);
+  // Uploads an object that has `prefix` and then the sealed message. Returns the message's range.
+  Future<absl::StatusOr<v1::TierRange>> Store(ObjectName name, Buffer prefix,
+                                              const google::protobuf::Message& message);
+  Future<absl::Status> StoreFullPages(ManifestEdit& edit);
+  Future<absl::Status> Publish(const v1::TierRoot& root, int64_t generation);
+  Future<absl::Status> Confirm();
+
+  const Options options_;
+  Environment environment_;
+  v1::TierPointer pointer_;
+  bool must_adopt_;
+  // A commit that the controller may have accepted. Until that is known, the writer stores no other
+  // root. So the newest root in the bucket always continues the committed one.
+  std::optional<TierCommit> unconfirmed_;
+  uint64_t objects_ = 0;
+};
+
+}  // namespace conclave::tier
+
+#endif  // CONCLAVE_BROKER_TIER_TIER_WRITER_H_

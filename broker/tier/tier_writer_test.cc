@@ -1,0 +1,113 @@
+#include "broker/tier/tier_writer.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+
+#include "broker/tier/testing/tier_world.h"
+#include "common/base/error/error.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/network/bucket/bucket.h"
+#include "common/network/bucket/bucket_error.h"
+
+namespace conclave::tier {
+namespace {
+
+TEST(TierWriterTest, AnUploadNeedsTwoPutsAndAnIdlePartitionNoRequest) {
+  TierWorld world;
+  world.Fill(2);
+  EXPECT_EQ(world.client.counters().requests.at(bucket::BucketRequest::Kind::kPut), 4u);
+  EXPECT_EQ(world.pointer.record_bytes(),
+            world.source.Bytes(Offset(), Offset(world.pointer.end()), false).size());
+  const auto requests = world.client.counters().requests;
+  ++world.authority.leader_epoch;
+  TierWriter writer = world.NewWriter();
+  EXPECT_EQ(world.Wait(writer.Prepare()), absl::OkStatus());
+  EXPECT_EQ(world.Wait(writer.Expire({Offset(), WallTime(), 1'000'000})), absl::OkStatus());
+  EXPECT_EQ(world.client.counters().requests, requests);
+}
+
+TEST(TierWriterTest, AnOldLeaderCannotCommit) {
+  TierWorld world;
+  world.Fill(1);
+  ++world.authority.leader_epoch;
+  TierWriter writer = world.NewWriter();
+  auto upload = writer.Append(world.source.UploadFrom(Offset(world.pointer.end()), 1));
+  ++world.authority.broker_epoch;
+  EXPECT_EQ(ErrorCodeOf(world.Wait(std::move(upload))), v1::FENCED_LEADER_EPOCH);
+  EXPECT_EQ(world.pointer.generation(), 1);
+}
+
+TEST(TierWriterTest, StoresNothingNewUntilItKnowsTheResultOfItsCommit) {
+  TierWorld world;
+  world.source.Grow(10, world.clock.WallNow());
+  absl::Status answer = MakeError(v1::REQUEST_TIMED_OUT, "the answer is lost");
+  TierWriter writer = world.NewWriter([&](const TierCommit& commit) {
+    EXPECT_EQ(world.Commit(commit), absl::OkStatus());
+    const Future<absl::Status>::Promise promise;
+    promise.Set(answer);
+    return promise.future();
+  });
+  EXPECT_EQ(world.Wait(writer.Append(world.source.UploadFrom(Offset(), 1))), answer);
+  EXPECT_EQ(ErrorCodeOf(world.Wait(writer.Append(world.source.UploadFrom(Offset(), 2)))),
+            v1::NOT_READY);
+  EXPECT_EQ(ErrorCodeOf(world.Wait(writer.Expire({.log_start = Offset(1)}))), v1::NOT_READY);
+  answer = absl::OkStatus();
+  EXPECT_EQ(world.Wait(writer.Prepare()), absl::OkStatus());
+  EXPECT_EQ(writer.pointer().generation(), 1);
+  EXPECT_EQ(world.Keys(ObjectKind::kRoot).size(), 1u);
+}
+
+TEST(TierWriterTest, UploadsNothingThatLeavesAGap) {
+  TierWorld world;
+  world.source.Grow(10, world.clock.WallNow());
+  TierWriter writer = world.NewWriter();
+  EXPECT_EQ(ErrorCodeOf(world.Wait(writer.Append(world.source.UploadFrom(Offset(5), 1)))),
+            v1::INVALID_REQUEST);
+  EXPECT_TRUE(world.Keys(ObjectKind::kRecords).empty());
+}
+
+TEST(TierWriterTest, BeginsAtAnyLogStartAlsoInsideABatch) {
+  for (int64_t start = 1; start < 10; ++start) {
+    TierWorld world;
+    world.Expire({.log_start = Offset(start)});
+    world.Fill(2);
+    EXPECT_EQ(world.pointer.log_start(), start);
+    EXPECT_EQ(world.Compare(world.pointer), absl::OkStatus());
+  }
+}
+
+TEST(TierWriterTest, ANewOwnerContinuesTheBucketAndNotItsOldPointer) {
+  for (const bool has_pointer : {false, true}) {
+    TierWorld world;
+    world.Fill(2);
+    const v1::TierPointer backup = has_pointer ? world.pointer : v1::TierPointer();
+    world.Fill(5);
+    const int64_t end = std::exchange(world.pointer, backup).end();
+    world.authority = {2, LeaderEpoch(), BrokerEpoch()};
+    TierWriter writer = world.NewWriter();
+    EXPECT_FALSE(writer.IsPrepared());
+    EXPECT_EQ(world.Wait(writer.Prepare()), absl::OkStatus());
+    EXPECT_EQ(world.pointer.end(), end);
+    EXPECT_EQ(world.pointer.owner(), 2);
+    EXPECT_EQ(world.Compare(world.pointer), absl::OkStatus());
+  }
+}
+
+TEST(TierWriterTest, ANewOwnerDoesNotGoOnIfItsManifestIsMissing) {
+  TierWorld world;
+  world.Fill(2);
+  const std::string newest = KeyOf(world.partition, world.pointer.root().object());
+  world.store.objects().erase(newest);
+  world.authority = {2, LeaderEpoch(), BrokerEpoch()};
+  TierWriter writer = world.NewWriter();
+  EXPECT_EQ(bucket::FailureOf(world.Wait(writer.Prepare())), bucket::Failure::kNotFound);
+  world.store.objects().clear();
+  EXPECT_EQ(bucket::FailureOf(world.Wait(writer.Prepare())), bucket::Failure::kNotFound);
+  EXPECT_FALSE(writer.IsPrepared());
+}
+
+}  // namespace
+}  // namespace conclave::tier

@@ -1,0 +1,42 @@
+#include "common/data/tier/tier_commit.h"
+
+#include "absl/strings/str_cat.h"
+#include "common/base/error/error.h"
+
+namespace conclave {
+
+absl::Status CheckTierCommit(const TierCommit& commit, const TierAuthority& present,
+                             const v1::TierPointer& current) {
+  const v1::TierPointer& next = commit.pointer;
+  // The leader repeats a commit whose answer was lost.
+  if (next.SerializeAsString() == current.SerializeAsString()) return absl::OkStatus();
+  if (commit.authority != present) {
+    return MakeError(
+        v1::FENCED_LEADER_EPOCH,
+        absl::StrCat("the upload comes from an earlier leader: it has the leader epoch ",
+                     commit.authority.leader_epoch.value(), ", the broker epoch ",
+                     commit.authority.broker_epoch.value(), " and the owner ",
+                     commit.authority.owner));
+  }
+  if (commit.replaced_generation != current.generation()) {
+    return MakeError(
+        v1::INVALID_UPDATE_VERSION,
+        absl::StrCat("the upload continues the generation ", commit.replaced_generation,
+                     " of the tier, but that has the generation ", current.generation()));
+  }
+  // A new owner takes what the bucket has, whatever its own metadata says.
+  const bool goes_back = next.owner() == current.owner() &&
+                         (next.log_start() < current.log_start() || next.end() < current.end());
+  if (goes_back || next.owner() != present.owner || next.generation() <= current.generation() ||
+      next.log_start() < 0 || next.log_start() > next.end()) {
+    return MakeError(
+        v1::INVALID_REQUEST,
+        absl::StrCat("a tier with the offsets ", next.log_start(), " to ", next.end(),
+                     " and the generation ", next.generation(),
+                     " cannot follow one with the offsets ", current.log_start(), " to ",
+                     current.end(), " and the generation ", current.generation()));
+  }
+  return absl::OkStatus();
+}
+
+}  // namespace conclave
