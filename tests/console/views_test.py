@@ -20,6 +20,18 @@ VIEWS = {"overview": "/", "topics": "/topics", "records": "/topics/orders", "par
          "settings": "/topics/orders/settings", "readers": "/topics/orders/groups", "groups": "/groups",
          "group": "/groups/archive", "transactions": "/transactions", "balancer": "/balancer", "users": "/users",
          "acls": "/acls", "clients": "/clients", "broker": "/brokers/1"}
+# This script returns the text of the tables that do not fit the window. The rates of a test cluster
+# depend on the moment, so it first replaces them by one of the widest rates.
+TOO_WIDE = """
+    for (const table of document.querySelectorAll('table')) {
+      [...table.querySelectorAll('th')].forEach((title, column) => {
+        if (!['Produced', 'Consumed'].includes(title.textContent)) return;
+        for (const row of table.tBodies[0].rows) row.cells[column].textContent = '1,000 MiB/s';
+      });
+    }
+    return [...document.querySelectorAll('html, .table-responsive')]
+      .filter((each) => each.scrollWidth > each.clientWidth).map((each) => each.innerText);
+"""
 
 
 def real_log_lines(cluster):
@@ -82,8 +94,7 @@ class ViewsTest(BrowserTest):
                 self.visit(path)
                 self.expect_complete_view()
                 self.page.screenshot("narrow-" + name)
-                too_wide = "return [...document.querySelectorAll('html, .table-responsive')].filter((each) => each.scrollWidth > each.clientWidth).length"
-                self.assertEqual(self.page.run(too_wide), 0)
+                self.assertEqual(self.page.run(TOO_WIDE), [])
                 self.assertEqual(self.page.run("return getComputedStyle(document.body).backgroundColor"), "rgb(14, 16, 22)")
         self.page.click("Use the light theme")
         self.visit("/")
@@ -475,6 +486,10 @@ class ViewsTest(BrowserTest):
         self.page.wait(send_and_look, "the page points out the tiny batches")
         self.page.expect(MARKUP, "clicks", "conclave-console")
         self.page.screenshot("clients-busy")
+        self.page.resize(375, 800)
+        self.addCleanup(self.page.resize, 1360, 900)
+        self.assertEqual(self.page.run(TOO_WIDE), [])
+        self.page.resize(1360, 900)
         self.page.fill("Filter clients", "clicks")
         self.page.wait(lambda: len(self.page.rows()) == 1, "the filter finds the topic")
         self.page.expect(f"conclave quota set --client-id '{MARKUP}' --produce")
