@@ -1,10 +1,12 @@
 #include "broker/tier/manifest_edit.h"
 
 #include <algorithm>
+#include <map>
 
 #include "absl/strings/str_cat.h"
 #include "broker/tier/format/extents.h"
 #include "common/base/error/error.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::tier {
 namespace {
@@ -36,6 +38,13 @@ absl::Status ManifestEdit::Append(const RecordsObject& object) {
   for (const v1::TierEpoch& epoch : object.epochs) {
     if (epoch.epoch() > last_epoch) *root_.add_epochs() = epoch;
   }
+  std::map<ProducerId, v1::TierCutTransaction> cut = object.cut_transactions;
+  for (const v1::TierCutTransaction& earlier : root_.cut_transactions()) {
+    const ProducerId producer(earlier.producer_id());
+    if (!object.ended_transactions.contains(producer)) cut[producer] = earlier;
+  }
+  root_.clear_cut_transactions();
+  for (const auto& [producer, transaction] : cut) *root_.add_cut_transactions() = transaction;
   return absl::OkStatus();
 }
 
@@ -95,9 +104,11 @@ void ManifestEdit::Unfold(const v1::TierPage& page) {
 void ManifestEdit::MoveLogStart(int64_t offset) {
   root_.set_log_start(std::max(root_.log_start(), offset));
   if (root_.log_start() > root_.end()) {
-    // The skipped records were never uploaded, so their epochs are not known.
+    // The skipped records were never uploaded, so the state at the new end is not known.
     root_.set_end(root_.log_start());
     root_.clear_epochs();
+    root_.clear_producers();
+    root_.clear_cut_transactions();
   }
   // The epoch of the last record before the log start stays, as in a log on a disk.
   int unused = 0;

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "broker/tier/format/extents.h"
-#include "broker/tier/format/object_name.h"
 #include "broker/tier/format/sealed_message.h"
 #include "common/base/buffer/buffer.h"
 #include "common/base/error/coroutine_macros.h"
@@ -19,8 +18,8 @@ constexpr size_t kMaxListedRoots = 2'000'000;
 
 }  // namespace
 
-Future<absl::StatusOr<std::optional<FoundRoot>>> FindNewestRoot(bucket::BucketClient& client,
-                                                                PartitionId partition) {
+Future<absl::StatusOr<std::optional<ObjectName>>> FindNameOfNewestRoot(bucket::BucketClient& client,
+                                                                       PartitionId partition) {
   CO_ASSIGN_OR_RETURN(
       const auto objects,
       co_await client.ListAll(FolderOf(partition, ObjectKind::kRoot), kMaxListedRoots));
@@ -29,6 +28,12 @@ Future<absl::StatusOr<std::optional<FoundRoot>>> FindNewestRoot(bucket::BucketCl
     const auto name = ObjectName::Parse(object.key.substr(FolderOf(partition).size() + 1));
     if (name && (!newest || name->IsNewerThan(*newest))) newest = name;
   }
+  co_return newest;
+}
+
+Future<absl::StatusOr<std::optional<FoundRoot>>> FindNewestRoot(bucket::BucketClient& client,
+                                                                PartitionId partition) {
+  CO_ASSIGN_OR_RETURN(const auto newest, co_await FindNameOfNewestRoot(client, partition));
   if (!newest) co_return std::optional<FoundRoot>();
   const std::string key = KeyOf(partition, newest->ToString());
   CO_ASSIGN_OR_RETURN(const Buffer bytes, co_await client.Get(key));

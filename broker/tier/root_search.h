@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "absl/status/statusor.h"
+#include "broker/tier/format/object_name.h"
 #include "common/base/executor/future.h"
 #include "common/data/metadata/partition.h"
 #include "common/network/bucket/bucket_client.h"
@@ -11,18 +12,20 @@
 
 namespace conclave::tier {
 
+// The newest root of a partition is the last committed one, or continues it. In both functions,
+// the result is nullopt if the partition has no root, and `client` must outlive the future.
+
+Future<absl::StatusOr<std::optional<ObjectName>>> FindNameOfNewestRoot(bucket::BucketClient& client,
+                                                                       PartitionId partition);
+
 struct FoundRoot {
   v1::TierPointer pointer;
   v1::TierRoot root;
 };
 
-// Finds the newest root of a partition without a pointer, for a cluster that is restored or whose
-// quorum was recovered. That root is the last committed one, or continues it. Returns nullopt if
-// there is none. A root that cannot be read is an error, because an older one would lose records in
-// silence.
-//
-// Claim the bucket first; otherwise its owner may delete objects of the result. `client` must
-// outlive the future.
+// Finds a tier without its pointer, for a cluster that is restored or whose quorum was recovered.
+// A root that cannot be read is an error, because an older one would lose records in silence. Until
+// the caller has claimed the bucket, its owner may delete objects of the result.
 Future<absl::StatusOr<std::optional<FoundRoot>>> FindNewestRoot(bucket::BucketClient& client,
                                                                 PartitionId partition);
 

@@ -71,7 +71,7 @@ Future<absl::Status> Sweep::SweepFolder(std::string folder, std::optional<Offset
       if (is_unused) garbage.push_back(object);
     }
     if (garbage.empty()) continue;
-    // A cluster that claims the bucket after this check finds a root that does not use the garbage.
+    // A restored cluster may still have the topic that this one has purged.
     CO_RETURN_IF_ERROR(co_await bucket::CheckOwner(client_, owner_));
     CO_RETURN_IF_ERROR(co_await Delete(garbage));
   } while (!page.empty());

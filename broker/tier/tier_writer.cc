@@ -1,5 +1,6 @@
 #include "broker/tier/tier_writer.h"
 
+#include <algorithm>
 #include <string>
 
 #include "absl/strings/str_cat.h"
@@ -13,6 +14,7 @@
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
 #include "common/network/bucket/bucket_error.h"
+#include "common/network/bucket/ownership.h"
 
 namespace conclave::tier {
 namespace {
@@ -24,22 +26,57 @@ constexpr int kMaxStoredProducers = 10'000;
 
 Future<absl::Status> TierWriter::Prepare() {
   if (unconfirmed_) co_return co_await Confirm();
-  if (!must_adopt_) co_return absl::OkStatus();
+  if (knows_bucket_) co_return absl::OkStatus();
+  const bool is_new_owner = options_.authority.owner > std::max(1, pointer_.owner());
+  CO_RETURN_IF_ERROR(co_await (is_new_owner ? AdoptNewestRoot() : CompareWithBucket()));
+  knows_bucket_ = true;
+  co_return absl::OkStatus();
+}
+
+Future<absl::Status> TierWriter::CompareWithBucket() {
+  CO_ASSIGN_OR_RETURN(const auto newest,
+                      co_await FindNameOfNewestRoot(environment_.client, options_.partition));
+  if (!newest) co_return absl::OkStatus();
+  // The sweep would delete the records of those commits if this writer continued its pointer.
+  if (newest->authority > options_.authority || newest->generation > pointer_.generation() + 1) {
+    co_return MakeError(
+        v1::POLICY_VIOLATION,
+        absl::StrCat(
+            "the manifest ", KeyOf(options_.partition, newest->ToString()),
+            " in the bucket is newer than the metadata of this broker, which has the generation ",
+            pointer_.generation(),
+            ". If this lasts, check whether the controllers were restored from an old copy, or "
+            "whether a copy of the cluster uses the same bucket"));
+  }
+  // The roots of this writer must count as newer than those of an earlier one.
+  if (newest->authority == options_.authority) objects_ = newest->serial >> 32;
+  co_return absl::OkStatus();
+}
+
+Future<absl::Status> TierWriter::AdoptNewestRoot() {
   CO_ASSIGN_OR_RETURN(const auto found,
                       co_await FindNewestRoot(environment_.client, options_.partition));
   const std::optional<ObjectName> known = ObjectName::Parse(pointer_.root().object());
-  if (known && (!found || known->IsNewerThan(*ObjectName::Parse(found->pointer.root().object())))) {
+  const auto newest = found ? ObjectName::Parse(found->pointer.root().object()) : std::nullopt;
+  if (known && (!newest || known->IsNewerThan(*newest))) {
     co_return bucket::BucketError(
         bucket::Failure::kNotFound,
         absl::StrCat("the bucket has neither the manifest ",
                      KeyOf(options_.partition, known->ToString()),
                      " nor a newer one. Check whether somebody has deleted objects"));
   }
-  if (found)
-    co_return co_await Publish(found->root,
-                               std::max(found->pointer.generation(), pointer_.generation()) + 1);
-  must_adopt_ = false;
-  co_return absl::OkStatus();
+  if (!found) co_return absl::OkStatus();
+  if (newest->authority == options_.authority) objects_ = std::max(objects_, newest->serial >> 32);
+  co_return co_await Publish(found->root, std::max(newest->generation, pointer_.generation()) + 1);
+}
+
+Future<absl::Status> TierWriter::StartAt(Offset offset) {
+  if (pointer_.log_start() < pointer_.end()) {
+    co_return MakeError(v1::INVALID_REQUEST,
+                        absl::StrCat("the tier cannot start at offset ", offset.value(),
+                                     ", because it has records already"));
+  }
+  co_return co_await Expire({.log_start = offset});
 }
 
 Future<absl::Status> TierWriter::Append(Upload upload) {
@@ -63,8 +100,8 @@ Future<absl::Status> TierWriter::Append(Upload upload) {
 }
 
 Future<absl::Status> TierWriter::Expire(Retention retention) {
-  CO_RETURN_IF_ERROR(CheckPrepared());
   if (!retention.IsDue(pointer_)) co_return absl::OkStatus();
+  CO_RETURN_IF_ERROR(CheckPrepared());
   const Manifest manifest(environment_.cache, options_.partition, pointer_);
   CO_ASSIGN_OR_RETURN(const auto root, co_await manifest.Root());
   ManifestEdit edit(*root, options_.page_extents);
@@ -115,6 +152,10 @@ Future<absl::Status> TierWriter::Publish(const v1::TierRoot& root, int64_t gener
   // A root that no reader accepts would make all records of the tier unreadable.
   CO_RETURN_IF_ERROR(CheckRoot(root, KeyOf(options_.partition, name.ToString())));
   CO_ASSIGN_OR_RETURN(const v1::TierRange range, co_await Store(name, Buffer(), root));
+  // A cluster that claims the bucket after this check finds this root. So it gets all records that
+  // the old cluster regards as uploaded.
+  const bucket::OwnerNumber owner(options_.authority.owner);
+  CO_RETURN_IF_ERROR(co_await bucket::CheckNotReplaced(environment_.client, owner));
   unconfirmed_ = {options_.authority, pointer_.generation(), PointerTo(root, name, range.size())};
   co_return co_await Confirm();
 }
@@ -122,7 +163,7 @@ Future<absl::Status> TierWriter::Publish(const v1::TierRoot& root, int64_t gener
 Future<absl::Status> TierWriter::Confirm() {
   CO_RETURN_IF_ERROR(co_await environment_.commit(*unconfirmed_));
   pointer_ = std::exchange(unconfirmed_, std::nullopt)->pointer;
-  must_adopt_ = false;
+  knows_bucket_ = true;
   co_return absl::OkStatus();
 }
 

@@ -3,7 +3,6 @@
 
 #include <google/protobuf/message.h>
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -34,8 +33,9 @@ namespace conclave::tier {
 // deletes nothing; see Sweep.
 //
 // Create at most one writer for each TierAuthority of a partition, and take the authority and the
-// pointer from the same state of the metadata. Only one call may run at a time. Destroying its
-// future has the same effect as an error.
+// pointer from the same state of the metadata. Only one call may run at a time. A change fails with
+// POLICY_VIOLATION if a restored cluster has claimed the bucket. Destroying its future has the same
+// effect as an error.
 //
 // Not thread-safe; use it on the executor of its client. It must outlive its futures.
 class TierWriter {
@@ -51,6 +51,7 @@ class TierWriter {
   // The references must outlive the writer.
   struct Environment {
     bucket::BucketClient& client;
+    // Do not pass the readers' cache, or uploads would wait for readers.
     PartCache& cache;
     // Sends a commit to the controller. The future must become ready within a limited time.
     std::function<Future<absl::Status>(TierCommit)> commit;
@@ -66,28 +67,32 @@ class TierWriter {
   };
 
   TierWriter(Options options, Environment environment, v1::TierPointer committed)
-      : options_(options),
-        environment_(std::move(environment)),
-        pointer_(std::move(committed)),
-        must_adopt_(options.authority.owner > std::max(1, pointer_.owner())) {}
+      : options_(options), environment_(std::move(environment)), pointer_(std::move(committed)) {}
 
   // The last pointer that is known to be committed.
   const v1::TierPointer& pointer() const { return pointer_; }
 
-  // Returns true if Append() and Expire() may be called. Otherwise they return NOT_READY.
-  bool IsPrepared() const { return !must_adopt_ && !unconfirmed_; }
-  // Repeats a commit whose result is not known. If the pointer comes from an earlier owner of the
-  // bucket, continues the newest root in the bucket instead. Both may change pointer().
+  // Returns true if the methods below Prepare() may change the tier. Otherwise they return
+  // NOT_READY.
+  bool IsPrepared() const { return knows_bucket_ && !unconfirmed_; }
+  // Call this when there is work and IsPrepared() is false. It may change pointer():
+  // - It repeats a commit whose result is not known.
+  // - If the pointer comes from an earlier owner, it continues the newest root in the bucket.
+  // - Otherwise it returns POLICY_VIOLATION if the bucket has commits that the metadata lacks.
   Future<absl::Status> Prepare();
 
-  // Adds batches that begin at the end of the tier. For a log that does not start at 0, call
-  // Expire() with its start first.
+  // Lets a tier without records begin at `offset`, for a log that does not start at 0. Returns
+  // INVALID_REQUEST if the tier has records.
+  Future<absl::Status> StartAt(Offset offset);
+  // Adds batches that begin at the end of the tier.
   Future<absl::Status> Append(Upload upload);
-  // Sends no request unless the retention is due.
+  // Removes records from the partition for good. Does nothing unless the retention is due.
   Future<absl::Status> Expire(Retention retention);
 
  private:
   absl::Status CheckPrepared() const;
+  Future<absl::Status> CompareWithBucket();
+  Future<absl::Status> AdoptNewestRoot();
   ObjectName NewName(ObjectKind kind, int64_t first_offset, int64_t generation);
   // Uploads an object that has `prefix` and then the sealed message. Returns the message's range.
   Future<absl::StatusOr<v1::TierRange>> Store(ObjectName name, Buffer prefix,
@@ -99,7 +104,8 @@ class TierWriter {
   const Options options_;
   Environment environment_;
   v1::TierPointer pointer_;
-  bool must_adopt_;
+  // True if no root in the bucket is newer than the pointer allows.
+  bool knows_bucket_ = false;
   // A commit that the controller may have accepted. Until that is known, the writer stores no other
   // root. So the newest root in the bucket always continues the committed one.
   std::optional<TierCommit> unconfirmed_;

@@ -5,12 +5,14 @@
 
 #include <string>
 
+#include "broker/tier/root_search.h"
 #include "broker/tier/testing/tier_world.h"
 #include "common/base/error/error.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
 #include "common/network/bucket/bucket.h"
 #include "common/network/bucket/bucket_error.h"
+#include "common/network/bucket/ownership.h"
 
 namespace conclave::tier {
 namespace {
@@ -24,7 +26,6 @@ TEST(TierWriterTest, AnUploadNeedsTwoPutsAndAnIdlePartitionNoRequest) {
   const auto requests = world.client.counters().requests;
   ++world.authority.leader_epoch;
   TierWriter writer = world.NewWriter();
-  EXPECT_EQ(world.Wait(writer.Prepare()), absl::OkStatus());
   EXPECT_EQ(world.Wait(writer.Expire({Offset(), WallTime(), 1'000'000})), absl::OkStatus());
   EXPECT_EQ(world.client.counters().requests, requests);
 }
@@ -33,7 +34,7 @@ TEST(TierWriterTest, AnOldLeaderCannotCommit) {
   TierWorld world;
   world.Fill(1);
   ++world.authority.leader_epoch;
-  TierWriter writer = world.NewWriter();
+  TierWriter writer = world.NewPreparedWriter();
   auto upload = writer.Append(world.source.UploadFrom(Offset(world.pointer.end()), 1));
   ++world.authority.broker_epoch;
   EXPECT_EQ(ErrorCodeOf(world.Wait(std::move(upload))), v1::FENCED_LEADER_EPOCH);
@@ -50,6 +51,7 @@ TEST(TierWriterTest, StoresNothingNewUntilItKnowsTheResultOfItsCommit) {
     promise.Set(answer);
     return promise.future();
   });
+  EXPECT_EQ(world.Wait(writer.Prepare()), absl::OkStatus());
   EXPECT_EQ(world.Wait(writer.Append(world.source.UploadFrom(Offset(), 1))), answer);
   EXPECT_EQ(ErrorCodeOf(world.Wait(writer.Append(world.source.UploadFrom(Offset(), 2)))),
             v1::NOT_READY);
@@ -63,7 +65,7 @@ TEST(TierWriterTest, StoresNothingNewUntilItKnowsTheResultOfItsCommit) {
 TEST(TierWriterTest, UploadsNothingThatLeavesAGap) {
   TierWorld world;
   world.source.Grow(10, world.clock.WallNow());
-  TierWriter writer = world.NewWriter();
+  TierWriter writer = world.NewPreparedWriter();
   EXPECT_EQ(ErrorCodeOf(world.Wait(writer.Append(world.source.UploadFrom(Offset(5), 1)))),
             v1::INVALID_REQUEST);
   EXPECT_TRUE(world.Keys(ObjectKind::kRecords).empty());
@@ -72,11 +74,63 @@ TEST(TierWriterTest, UploadsNothingThatLeavesAGap) {
 TEST(TierWriterTest, BeginsAtAnyLogStartAlsoInsideABatch) {
   for (int64_t start = 1; start < 10; ++start) {
     TierWorld world;
-    world.Expire({.log_start = Offset(start)});
+    TierWriter first = world.NewPreparedWriter();
+    EXPECT_EQ(world.Wait(first.StartAt(Offset(start))), absl::OkStatus());
     world.Fill(2);
+    TierWriter later = world.NewPreparedWriter();
+    EXPECT_EQ(ErrorCodeOf(world.Wait(later.StartAt(Offset(start + 1)))), v1::INVALID_REQUEST);
     EXPECT_EQ(world.pointer.log_start(), start);
     EXPECT_EQ(world.Compare(world.pointer), absl::OkStatus());
   }
+}
+
+TEST(TierWriterTest, TheRootNamesTheTransactionsThatItsEndCuts) {
+  TierWorld world;
+  size_t count = 0;
+  for (int i = 0; i < 30; ++i) {
+    world.Fill(1);
+    const auto root = *world.Wait(world.manifest().Root());
+    v1::TierRoot expected = *root;
+    expected.clear_cut_transactions();
+    for (const auto& cut : world.source.CutTransactions(Offset(root->end())))
+      *expected.add_cut_transactions() = cut;
+    EXPECT_EQ(root->DebugString(), expected.DebugString());
+    count += static_cast<size_t>(root->cut_transactions_size());
+  }
+  EXPECT_GT(count, 10u);
+}
+
+TEST(TierWriterTest, DoesNotContinueAPointerFromAnOldCopyOfTheMetadata) {
+  TierWorld world;
+  world.Fill(2);
+  world.pointer = {};
+  ++world.authority.leader_epoch;
+  TierWriter writer = world.NewWriter();
+  EXPECT_EQ(ErrorCodeOf(world.Wait(writer.Prepare())), v1::POLICY_VIOLATION);
+  EXPECT_EQ(ErrorCodeOf(world.Wait(writer.StartAt(Offset(1)))), v1::NOT_READY);
+}
+
+TEST(TierWriterTest, TheRootsOfASecondWriterInTheSameEpochsAreNewer) {
+  TierWorld world;
+  world.Fill(5);
+  TierWriter writer = world.NewPreparedWriter();
+  EXPECT_EQ(world.Wait(writer.Append(world.source.UploadFrom(Offset(world.pointer.end()), 1))),
+            absl::OkStatus());
+  EXPECT_EQ(world.Wait(FindNewestRoot(world.client, world.partition)).value()->pointer.generation(),
+            6);
+}
+
+TEST(TierWriterTest, CommitsNothingAfterARestoreHasClaimedTheBucket) {
+  TierWorld world;
+  world.Fill(1);
+  ++world.authority.leader_epoch;
+  TierWriter writer = world.NewPreparedWriter();
+  ++world.owner.number;
+  ASSERT_EQ(world.Wait(bucket::ClaimBucket(world.client, world.owner)), absl::OkStatus());
+  EXPECT_EQ(ErrorCodeOf(
+                world.Wait(writer.Append(world.source.UploadFrom(Offset(world.pointer.end()), 1)))),
+            v1::POLICY_VIOLATION);
+  EXPECT_EQ(world.pointer.generation(), 1);
 }
 
 TEST(TierWriterTest, ANewOwnerContinuesTheBucketAndNotItsOldPointer) {

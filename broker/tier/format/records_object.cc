@@ -81,6 +81,25 @@ v1::TierChunk DescribeChunk(const Buffer& batches, std::span<const PlacedBatch> 
   return chunk;
 }
 
+void AddEpoch(const BatchHeader& header, RecordsObject& object) {
+  if (!object.epochs.empty() && object.epochs.back().epoch() >= header.leader_epoch.value()) return;
+  object.epochs.emplace_back().set_epoch(header.leader_epoch.value());
+  object.epochs.back().set_start(header.base_offset.value());
+}
+
+void AddTransaction(const BatchHeader& header, const log::AbortedTransactions& aborted,
+                    RecordsObject& object) {
+  if (header.is_control()) {
+    object.ended_transactions.insert(header.producer_id);
+    object.cut_transactions.erase(header.producer_id);
+  } else if (header.is_transactional() && !object.cut_transactions.contains(header.producer_id)) {
+    v1::TierCutTransaction& transaction = object.cut_transactions[header.producer_id];
+    transaction.set_producer_id(header.producer_id.value());
+    transaction.set_first_offset(header.base_offset.value());
+    transaction.set_is_aborted(aborted.Contains(header));
+  }
+}
+
 }  // namespace
 
 absl::StatusOr<RecordsObject> RecordsObject::Describe(const Buffer& batches,
@@ -103,10 +122,8 @@ absl::StatusOr<RecordsObject> RecordsObject::Describe(const Buffer& batches,
   int64_t newest_ms = kNoTimestamp;
   for (const auto& [position, header] : placed) {
     newest_ms = std::max(newest_ms, header.max_timestamp_ms);
-    if (!object.epochs.empty() && object.epochs.back().epoch() >= header.leader_epoch.value())
-      continue;
-    object.epochs.emplace_back().set_epoch(header.leader_epoch.value());
-    object.epochs.back().set_start(header.base_offset.value());
+    AddEpoch(header, object);
+    AddTransaction(header, aborted, object);
   }
   object.extent.set_newest_unix_ms(log::IsPlausibleTimestamp(newest_ms, now)
                                        ? newest_ms

@@ -2,6 +2,8 @@
 #define CONCLAVE_BROKER_TIER_FORMAT_RECORDS_OBJECT_H_
 
 #include <cstddef>
+#include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -9,6 +11,7 @@
 #include "absl/status/statusor.h"
 #include "broker/log/derived/aborted_transactions.h"
 #include "common/base/buffer/buffer.h"
+#include "common/base/types/ids.h"
 #include "common/base/types/time.h"
 #include "conclave/v1/tier_records.pb.h"
 
@@ -28,6 +31,10 @@ struct RecordsObject {
   v1::TierIndex index;
   // The leader epochs of the batches.
   std::vector<v1::TierEpoch> epochs;
+  // The producers that have a marker among the batches.
+  std::set<ProducerId> ended_transactions;
+  // The transactions whose last batch here is not their marker.
+  std::map<ProducerId, v1::TierCutTransaction> cut_transactions;
 };
 
 // Returns Failure::kDamaged unless the chunks of `index` cover exactly the offsets and the bytes of

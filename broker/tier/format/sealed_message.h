@@ -13,8 +13,8 @@
 
 namespace conclave::tier {
 
-// No sealed message may be larger.
-inline constexpr size_t kMaxSealedBytes = size_t{64} << 20;
+// No sealed message may be larger. The index of 64 MiB of tiny aborted transactions still fits.
+inline constexpr size_t kMaxSealedBytes = size_t{16} << 20;
 
 // Returns the message, followed by a checksum that also covers the key of its object. So a reader
 // notices the contents of another object, too. Returns UNSUPPORTED_VERSION if the message needs a

@@ -77,6 +77,21 @@ std::string SourceLog::Bytes(Offset from, Offset to, bool hides_aborted) const {
   return (hides_aborted ? AbortedIn(Offset(), end_).Hide(bytes) : bytes).ToString();
 }
 
+std::vector<v1::TierCutTransaction> SourceLog::CutTransactions(Offset end) const {
+  log::TransactionIndex shorter;
+  for (auto it = batches_.begin(); it != batches_.upper_bound(end); ++it)
+    shorter.AddBatch(*ParseBatchHeader(it->second, 0));
+  std::vector<v1::TierCutTransaction> cut;
+  for (const auto& [producer, open] : shorter.contents().open) {
+    cut.emplace_back().set_producer_id(producer.value());
+    cut.back().set_first_offset(open.first_offset.value());
+    cut.back().set_is_aborted(
+        AbortedIn(Offset(), end_)
+            .Contains(*ParseBatchHeader(batches_.upper_bound(open.first_offset)->second, 0)));
+  }
+  return cut;
+}
+
 std::optional<log::TimestampedOffset> SourceLog::FindTimestamp(int64_t timestamp_ms, Offset from,
                                                                Offset to) const {
   for (const log::TimestampedOffset& record : records_) {

@@ -15,6 +15,7 @@
 #include "common/base/random/random.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
+#include "conclave/v1/tier_records.pb.h"
 
 namespace conclave::tier {
 
@@ -33,6 +34,8 @@ class SourceLog {
   TierWriter::Upload UploadFrom(Offset from, int count) const;
   // Returns the whole batches that have the offsets [from, to).
   std::string Bytes(Offset from, Offset to, bool hides_aborted) const;
+  // Returns the transactions that a log which ends at `end` has open, sorted by their producers.
+  std::vector<v1::TierCutTransaction> CutTransactions(Offset end) const;
   // Searches the records [from, to) one by one.
   std::optional<log::TimestampedOffset> FindTimestamp(int64_t timestamp_ms, Offset from,
                                                       Offset to) const;

@@ -30,6 +30,12 @@ TierWriter TierWorld::NewWriter(std::function<Future<absl::Status>(TierCommit)> 
       {client, cache, std::move(commit), Random(random.Next())}, pointer);
 }
 
+TierWriter TierWorld::NewPreparedWriter() {
+  TierWriter writer = NewWriter();
+  CHECK_EQ(Wait(writer.Prepare()), absl::OkStatus());
+  return writer;
+}
+
 absl::Status TierWorld::Commit(const TierCommit& commit) {
   RETURN_IF_ERROR(CheckTierCommit(commit, authority, pointer));
   pointer = commit.pointer;
@@ -38,7 +44,7 @@ absl::Status TierWorld::Commit(const TierCommit& commit) {
 
 void TierWorld::Fill(int objects) {
   ++authority.leader_epoch;
-  TierWriter writer = NewWriter();
+  TierWriter writer = NewPreparedWriter();
   for (int i = 0; i < objects; ++i) {
     scheduler.RunFor(Duration::Seconds(60));
     if (source.end().value() < pointer.end() + 40) source.Grow(12, clock.WallNow());
@@ -48,7 +54,7 @@ void TierWorld::Fill(int objects) {
 
 void TierWorld::Expire(const Retention& retention) {
   ++authority.leader_epoch;
-  TierWriter writer = NewWriter();
+  TierWriter writer = NewPreparedWriter();
   CHECK_EQ(Wait(writer.Expire(retention)), absl::OkStatus());
 }
 

@@ -31,6 +31,7 @@ struct TierWorld : bucket::BucketWorld {
 
   // Returns a writer with the present authority and pointer. It uses `commit` unless that is empty.
   TierWriter NewWriter(std::function<Future<absl::Status>(TierCommit)> commit = nullptr);
+  TierWriter NewPreparedWriter();
   // Changes `pointer` if the controller's rule allows that.
   absl::Status Commit(const TierCommit& commit);
   // Lets a new leader upload `objects` objects, one each minute.

@@ -34,7 +34,8 @@ class BucketClient {
  public:
   struct Options {
     size_t max_running = 16;
-    // How often the client tries a request. The pauses grow from about 0.1 s to about 5 s.
+    // How often the client tries a request. The first pause has about 0.1 s, and each further one
+    // is twice as long, up to 6 s.
     int attempts = 6;
   };
 

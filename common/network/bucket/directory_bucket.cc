@@ -114,7 +114,11 @@ absl::Status DirectoryBucket::Publish(const std::string& temporary, const Bucket
     }
     RETURN_IF_ERROR(created);
   }
-  RETURN_IF_ERROR(fs_.Rename(temporary, path));
+  absl::Status renamed = fs_.Rename(temporary, path);
+  // The empty file would make every further attempt fail.
+  if (!renamed.ok() && request.kind == BucketRequest::Kind::kPutIfAbsent)
+    renamed.Update(fs_.RemoveFile(path));
+  RETURN_IF_ERROR(renamed);
   // Another process may have created one of these directories, and may not have synced it yet.
   for (std::string folder = path; folder != directory_;) {
     folder = ParentPath(folder);

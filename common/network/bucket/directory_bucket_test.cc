@@ -88,6 +88,21 @@ TEST_F(DirectoryBucketTest, LeavesNothingIfTheDiskIsFull) {
   EXPECT_EQ(FailureOf(Send(bucket, {.key = "a"}).status()), Failure::kNotFound);
 }
 
+TEST_F(DirectoryBucketTest, AConditionalPutCanBeRepeatedAfterAFailedRename) {
+  struct FailingOnce : SimFileSystem {
+    absl::Status Rename(const std::string& from, const std::string& to) override {
+      return std::exchange(has_failed, true) ? SimFileSystem::Rename(from, to)
+                                             : absl::UnavailableError("no answer");
+    }
+    bool has_failed = false;
+  } fs;
+  DirectoryBucket bucket = Open(fs);
+  const BucketRequest claim = {
+      .kind = BucketRequest::Kind::kPutIfAbsent, .key = "a", .body = Buffer("mine")};
+  EXPECT_EQ(FailureOf(Send(bucket, claim).status()), Failure::kUnavailable);
+  EXPECT_EQ(Send(bucket, claim).status(), absl::OkStatus());
+}
+
 TEST_F(DirectoryBucketTest, RemovesTheTemporaryFilesOfKilledProcessesAfterADay) {
   SimFileSystem fs({.clock = &world_.clock});
   DirectoryBucket bucket = Open(fs);

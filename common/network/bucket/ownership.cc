@@ -24,6 +24,12 @@ std::string KeyOfClaim(OwnerNumber number) {
   return absl::StrCat(kOwnersFolder, "/", number.value());
 }
 
+absl::Status TakenOver(OwnerNumber by) {
+  return MakeError(v1::POLICY_VIOLATION,
+                   absl::StrCat("a restored copy of this cluster has taken over the bucket (",
+                                KeyOfClaim(by), "). Only that copy may write to it"));
+}
+
 absl::StatusOr<Owner> ParseClaim(OwnerNumber number, const std::string& claim) {
   const std::vector<std::string> words =
       absl::StrSplit(claim.substr(0, 1'000), absl::ByAnyChar("=\n"));
@@ -73,16 +79,18 @@ Future<absl::Status> CheckOwner(BucketClient& client, Owner owner) {
                                      ", which marks it as the bucket of this cluster. Check "
                                      "whether somebody has emptied or replaced the bucket"));
   }
-  if (found->number > owner.number && found->cluster == owner.cluster) {
-    co_return MakeError(
-        v1::POLICY_VIOLATION,
-        absl::StrCat("a restored copy of this cluster has taken over the bucket (",
-                     KeyOfClaim(found->number), "). Only that copy may write to it"));
-  }
+  if (found->number > owner.number && found->cluster == owner.cluster)
+    co_return TakenOver(found->number);
   co_return MakeError(v1::POLICY_VIOLATION,
                       absl::StrCat("the bucket belongs to the cluster ", found->cluster.ToString(),
                                    " with the quorum ", found->quorum.ToString(),
                                    ". Give this cluster a prefix or a directory of its own"));
+}
+
+Future<absl::Status> CheckNotReplaced(BucketClient& client, OwnerNumber number) {
+  const absl::Status next = (co_await client.Get(KeyOfClaim(number + 1))).status();
+  if (FailureOf(next) == Failure::kNotFound) co_return absl::OkStatus();
+  co_return next.ok() ? TakenOver(number + 1) : next;
 }
 
 }  // namespace conclave::bucket

@@ -43,6 +43,10 @@ Future<absl::Status> ClaimBucket(BucketClient& client, Owner owner);
 // POLICY_VIOLATION if it was not.
 Future<absl::Status> CheckOwner(BucketClient& client, Owner owner);
 
+// Returns POLICY_VIOLATION if a restored cluster has claimed the bucket after the owner `number`.
+// It needs only one read, which costs much less than the list of CheckOwner().
+Future<absl::Status> CheckNotReplaced(BucketClient& client, OwnerNumber number);
+
 }  // namespace conclave::bucket
 
 #endif  // CONCLAVE_COMMON_NETWORK_BUCKET_OWNERSHIP_H_

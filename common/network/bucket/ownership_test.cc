@@ -39,6 +39,9 @@ TEST(OwnershipTest, TheOldClusterNoticesARestore) {
   for (int32_t number = 1; number <= 10; ++number) {
     ASSERT_EQ(world.Wait(ClaimBucket(world.client, OwnerFor(number, 1, number))), absl::OkStatus());
   }
+  EXPECT_EQ(world.Wait(CheckNotReplaced(world.client, OwnerNumber(10))), absl::OkStatus());
+  EXPECT_EQ(ErrorCodeOf(world.Wait(CheckNotReplaced(world.client, OwnerNumber(9)))),
+            v1::POLICY_VIOLATION);
   world.store.objects()["owners/99.txt"] = "a note";
   EXPECT_EQ(*world.Wait(FindOwner(world.client)), OwnerFor(10, 1, 10));
   const absl::Status status = world.Wait(CheckOwner(world.client, OwnerFor(9, 1, 9)));

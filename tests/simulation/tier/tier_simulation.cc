@@ -56,8 +56,9 @@ Future<absl::Status> TierSimulation::SendCommit(Cluster& cluster, TierCommit com
 
 absl::Status TierSimulation::ApplyCommit(Cluster& cluster, const TierCommit& commit) {
   RETURN_IF_ERROR(CheckTierCommit(commit, cluster.authority, cluster.pointers.back()));
-  if (commit.pointer.end() < cluster.promised_end && &cluster == &clusters_.back()) {
-    violation_.Update(absl::DataLossError("the new owner has lost committed records"));
+  for (Cluster& later : clusters_) {
+    if (later.authority.owner > cluster.authority.owner)
+      later.promised_end = std::max(later.promised_end, commit.pointer.end());
   }
   cluster.pointers.push_back(commit.pointer);
   ++commits_;
@@ -150,10 +151,11 @@ void TierSimulation::InjectFault() {
 }
 
 absl::Status TierSimulation::CheckSafety() {
-  RETURN_IF_ERROR(violation_);
   const Cluster& cluster = clusters_.back();
   const v1::TierPointer& committed = cluster.pointers.back();
   const bool is_own = committed.owner() == cluster.authority.owner;
+  if (is_own && committed.end() < cluster.promised_end)
+    return absl::DataLossError("the new owner lacks records of an earlier one");
   if (is_own) RETURN_IF_ERROR(world_.Compare(committed));
   bucket::BucketWorld copy;
   copy.store.objects() = world_.store.objects();

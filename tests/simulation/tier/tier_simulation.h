@@ -24,7 +24,7 @@ namespace conclave::tier {
 // The invariants are:
 // - The committed pointer leads to exactly the records of the log.
 // - The newest root in the bucket does so, too, and has everything that is committed.
-// - A new owner continues with at least what was committed before its claim.
+// - A new owner continues with everything that an earlier one has ever committed.
 // - After the faults, the tier gets the whole log, and the sweep leaves no unused object.
 class TierSimulation {
  public:
@@ -43,7 +43,7 @@ class TierSimulation {
     TierAuthority authority;
     // All committed pointers, the oldest first.
     std::vector<v1::TierPointer> pointers;
-    // The end of the tier that the cluster must reach with its first commit.
+    // The greatest end of the tier that an earlier cluster has committed, at any time.
     int64_t promised_end = 0;
   };
 
@@ -72,7 +72,6 @@ class TierSimulation {
   std::list<Leader> leaders_;
   bool has_faults_ = true;
   int commits_ = 0;
-  absl::Status violation_;
 };
 
 }  // namespace conclave::tier

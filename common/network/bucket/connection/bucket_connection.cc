@@ -59,7 +59,7 @@ class S3Connection : public BucketConnection {
   S3Connection(const S3Address& address, const Access& access)
       : read_http_(std::in_place, access.ca_file),
         write_http_(std::in_place, access.ca_file),
-        credentials_(ChooseCredentialSource(access.credentials_file, address.region,
+        credentials_(ChooseCredentialSource(access.credentials_file,
                                             {&ValueOfVariable, fs_, *read_http_, read_worker_}),
                      read_worker_),
         reads_(address, credentials_, *read_http_, read_worker_),

@@ -114,13 +114,15 @@ Future<CredentialsResult> FromVariables(CredentialEnvironment environment) {
 }
 
 // Kubernetes replaces the token in its file from time to time, so each call reads the file again.
-Future<CredentialsResult> FromWebIdentity(CredentialEnvironment environment, std::string token_file,
-                                          std::string region) {
+Future<CredentialsResult> FromWebIdentity(CredentialEnvironment environment,
+                                          std::string token_file) {
   CO_ASSIGN_OR_RETURN(const std::string token,
                       ReadWholeFile(environment.fs, token_file, kMaxCredentialBytes));
   const std::string session = environment.variable("AWS_ROLE_SESSION_NAME");
   HttpCall call = {.method = "POST", .url = environment.variable("AWS_ENDPOINT_URL_STS")};
-  if (call.url.empty()) call.url = "https://sts." + region + ".amazonaws.com/";
+  const std::string region = environment.variable("AWS_REGION");
+  if (call.url.empty())
+    call.url = "https://sts." + (region.empty() ? "" : region + ".") + "amazonaws.com/";
   call.headers["content-type"] = "application/x-www-form-urlencoded";
   call.body = Buffer(EncodeQuery({{"Action", "AssumeRoleWithWebIdentity"},
                                   {"Version", "2011-06-15"},
@@ -165,7 +167,7 @@ Future<CredentialsResult> FromInstance(CredentialEnvironment environment) {
 
 }  // namespace
 
-CredentialSource ChooseCredentialSource(const std::string& file, const std::string& region,
+CredentialSource ChooseCredentialSource(const std::string& file,
                                         CredentialEnvironment environment) {
   if (!file.empty())
     return {"the file " + file, [environment, file] { return FromFile(environment, file); }};
@@ -175,7 +177,7 @@ CredentialSource ChooseCredentialSource(const std::string& file, const std::stri
   if (const std::string token = environment.variable("AWS_WEB_IDENTITY_TOKEN_FILE");
       !token.empty()) {
     return {"the web identity in " + token,
-            [environment, token, region] { return FromWebIdentity(environment, token, region); }};
+            [environment, token] { return FromWebIdentity(environment, token); }};
   }
   const std::string relative = environment.variable("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI");
   const std::string url = relative.empty()

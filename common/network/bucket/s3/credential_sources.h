@@ -28,11 +28,11 @@ struct CredentialEnvironment {
 // 1. `file`, unless it is empty. It has the format of ~/.aws/credentials, and the profile `default`
 //    counts.
 // 2. The variables AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN.
-// 3. A web identity, as in Kubernetes: AWS_WEB_IDENTITY_TOKEN_FILE and AWS_ROLE_ARN.
+// 3. A web identity, as in Kubernetes: AWS_WEB_IDENTITY_TOKEN_FILE and AWS_ROLE_ARN. Only
+//    AWS_ENDPOINT_URL_STS and AWS_REGION decide which host gets the token, never the bucket's URL.
 // 4. The role of a container: AWS_CONTAINER_CREDENTIALS_RELATIVE_URI or ..._FULL_URI.
 // 5. The role of the instance, from version 2 of the instance metadata service.
-CredentialSource ChooseCredentialSource(const std::string& file, const std::string& region,
-                                        CredentialEnvironment environment);
+CredentialSource ChooseCredentialSource(const std::string& file, CredentialEnvironment environment);
 
 }  // namespace conclave::bucket
 

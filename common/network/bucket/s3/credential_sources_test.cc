@@ -24,7 +24,7 @@ class CredentialSourcesTest : public testing::Test {
   absl::StatusOr<Credentials> Read(const std::string& file = "") {
     const auto variable = [this](const std::string& name) { return variables_[name]; };
     return world_.Wait(
-        ChooseCredentialSource(file, "eu-west-1", {variable, fs_, http_, world_.executor}).read());
+        ChooseCredentialSource(file, {variable, fs_, http_, world_.executor}).read());
   }
   void Write(const std::string& path, const std::string& text) {
     ASSERT_TRUE(WriteFileAtomically(fs_, path, text).ok());
@@ -59,7 +59,9 @@ TEST_F(CredentialSourcesTest, ABadFileIsAnErrorAlthoughVariablesAreSet) {
 }
 
 TEST_F(CredentialSourcesTest, ExchangesAWebIdentity) {
-  variables_ = {{"AWS_WEB_IDENTITY_TOKEN_FILE", "/token"}, {"AWS_ROLE_ARN", "arn:role/a"}};
+  variables_ = {{"AWS_WEB_IDENTITY_TOKEN_FILE", "/token"},
+                {"AWS_REGION", "eu-west-1"},
+                {"AWS_ROLE_ARN", "arn:role/a"}};
   Write("/token", "jwt\n");
   http_.answers = {
       {200,

@@ -44,7 +44,9 @@ const char* PermissionFor(BucketRequest::Kind kind) {
 // can, because an answer may have no body.
 std::pair<Failure, std::string> Diagnose(const BucketRequest& request, int status,
                                          const std::string& code) {
-  if (status == 429 || status == 503) return {Failure::kThrottled, ""};
+  // If the key service of an encrypted bucket throttles, the status is 400.
+  if (status == 429 || status == 503 || code.ends_with("ThrottlingException"))
+    return {Failure::kThrottled, ""};
   const bool is_broken_upload =
       code == "RequestTimeout" || code == "BadDigest" || code == "IncompleteBody";
   if ((status >= 500 && status != 501) || status == 408 || status == 409 || is_broken_upload ||

@@ -29,6 +29,7 @@ TEST(S3AnswerTest, ClassifiesErrorsAlsoWithoutABody) {
   const std::vector<std::tuple<int, std::string, Failure>> cases = {
       {503, "", Failure::kThrottled},
       {429, "", Failure::kThrottled},
+      {400, "KMS.ThrottlingException", Failure::kThrottled},
       {500, "", Failure::kUnavailable},
       {501, "", Failure::kRefused},
       {409, "", Failure::kUnavailable},

@@ -92,10 +92,11 @@ absl::StatusOr<HttpCall> S3Bucket::Prepare(const BucketRequest& request) const {
 absl::StatusOr<BucketResponse> S3Bucket::Interpret(const BucketRequest& request,
                                                    absl::StatusOr<HttpAnswer> answer) {
   if (ErrorCodeOf(answer.status()) == v1::INVALID_CONFIG) {
-    return BucketError(Failure::kRefused,
-                       absl::StrCat(answer.status().message(),
-                                    ". Check the host name, and give this node the authority that "
-                                    "has signed the certificate of the store"));
+    return BucketError(
+        Failure::kRefused,
+        absl::StrCat(
+            answer.status().message(),
+            ". Check the host name, and configure the CA certificate of the store on this node"));
   }
   if (!answer.ok()) return answer.status();
   if (BlamesCredentials(*answer)) credentials_.Refused();
