@@ -18,7 +18,8 @@ namespace {
 // The cache needs about this much for an entry, in addition to its value.
 constexpr size_t kBytesPerPart = 1024;
 
-// `expected` must include everything on which the result of `check` depends.
+// `expected` becomes a part of the cache key, because the cache runs `check` only once. It must
+// include everything on which the result of `check` depends.
 template <class Message, class Check>
 Part<Message> MessagePart(const PartitionId& partition, const v1::TierRange& range,
                           const std::string& expected, Check check) {
@@ -90,7 +91,7 @@ Part<v1::TierIndex> Manifest::IndexPart(const v1::TierExtent& extent) const {
 }
 
 Part<Chunk> Manifest::ChunkPart(const v1::TierExtent& extent, const v1::TierChunk& chunk) const {
-  // An aborted transaction is in the description and in a map.
+  // The cache needs about this much memory for each aborted transaction of a chunk.
   constexpr size_t kBytesPerAborted = 128;
   Part<Chunk> part;
   part.key = KeyOf(partition_, extent.contents().object());

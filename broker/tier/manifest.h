@@ -42,7 +42,7 @@ class Manifest {
   // Returns true if the object is a part of this manifest, or has some of its records.
   Future<absl::StatusOr<bool>> Uses(ObjectName name) const;
 
-  // These methods describe the parts for the cache.
+  // These methods return what PartCache needs to download and check one part of the tier.
   Part<v1::TierRoot> RootPart() const;
   Part<v1::TierPage> PagePart(const v1::TierExtent& extent) const;
   Part<v1::TierIndex> IndexPart(const v1::TierExtent& extent) const;

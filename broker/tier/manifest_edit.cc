@@ -104,7 +104,8 @@ void ManifestEdit::Unfold(const v1::TierPage& page) {
 void ManifestEdit::MoveLogStart(int64_t offset) {
   root_.set_log_start(std::max(root_.log_start(), offset));
   if (root_.log_start() > root_.end()) {
-    // The skipped records were never uploaded, so the state at the new end is not known.
+    // Records were deleted before their upload, so the tier jumps over them. The stored epochs,
+    // producers and transactions describe the old end, and would be wrong for the new one.
     root_.set_end(root_.log_start());
     root_.clear_epochs();
     root_.clear_producers();

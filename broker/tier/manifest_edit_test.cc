@@ -61,6 +61,23 @@ TEST(ManifestEditTest, ExpiresByAgeSizeAndOffsetAndKeepsTheLastEpoch) {
   EXPECT_EQ(edit.root().epochs(0).epoch(), 9);
 }
 
+TEST(ManifestEditTest, ForgetsTheStateAtItsEndOnlyIfTheLogStartMovesBeyondIt) {
+  ManifestEdit edit({}, 3);
+  RecordsObject object = ObjectWith(0, 10);
+  object.cut_transactions[ProducerId(7)].set_producer_id(7);
+  ASSERT_EQ(edit.Append(object), absl::OkStatus());
+  v1::RememberedProducers producers;
+  producers.add_producers()->set_id(7);
+  edit.SetProducers(producers, 1);
+  for (const auto& [start, count] : {std::pair(10, 1), std::pair(11, 0)}) {
+    edit.Expire({.log_start = Offset(start)});
+    EXPECT_EQ(edit.root().end(), start);
+    EXPECT_EQ(edit.root().epochs_size(), count);
+    EXPECT_EQ(edit.root().producers().producers_size(), count);
+    EXPECT_EQ(edit.root().cut_transactions_size(), count);
+  }
+}
+
 TEST(ManifestEditTest, KeepsTheProducersThatHaveWrittenLast) {
   v1::RememberedProducers producers;
   for (const int64_t offset : {5, 1, 9})

@@ -85,7 +85,7 @@ void PartCache::Start(Entry& entry) {
   ++downloads_;
   entry.download.emplace(Download(entry.part));
   const auto finish = [this, &entry] { Finish(entry); };
-  // The callers of this method do not expect that readers continue during the call.
+  // Finish() resumes readers, which may change the cache. So it must not run inside this call.
   if (entry.download->is_ready()) return client_.executor().Post(lifetime_.Guard(finish));
   entry.download->OnReady(finish);
 }

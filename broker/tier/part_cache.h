@@ -76,7 +76,7 @@ class PartCache {
  private:
   struct Entry {
     AnyPart part;
-    // It is nullptr until the download has ended.
+    // The decoded bytes; nullptr until the download has ended.
     std::shared_ptr<const void> value;
     std::optional<Future<Loaded<void>>> download;
     std::vector<Future<Loaded<void>>::Promise> readers;

@@ -9,7 +9,8 @@
 namespace conclave::tier {
 namespace {
 
-// Each method returns false if the walk must end.
+// Walks through the manifest, and prefetches its parts. Each method returns false if `bytes_left`
+// or the memory of the cache is used up.
 struct Prefetcher {
   bool Visit(const Extents& extents) {
     for (auto extent = FirstEndingAfter(extents, from); extent != extents.end(); ++extent) {

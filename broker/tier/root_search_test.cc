@@ -13,7 +13,7 @@ namespace {
 TEST(RootSearchTest, FindsTheCommittedPointerAndNeverFallsBackToAnOlderOne) {
   TierWorld world;
   EXPECT_FALSE(world.Wait(FindNewestRoot(world.client, world.partition))->has_value());
-  // The texts of the leader epochs 9 and 10 are sorted the wrong way.
+  // The bucket lists the names of leader epoch 10 before those of epoch 9.
   for (int i = 0; i < 10; ++i) world.Fill(2);
   world.store.objects()[FolderOf(world.partition, ObjectKind::kRoot) + "/notes.txt"] = "";
   const auto found = *world.Wait(FindNewestRoot(world.client, world.partition));

@@ -33,8 +33,9 @@ class TierReader {
   explicit TierReader(Manifest manifest) : manifest_(std::move(manifest)) {}
 
   // Returns whole batches, starting with the one that contains `from`. They have at most
-  // `max_bytes`, but there is at least one. The reader prefetches the next records, and more of
-  // them if it has prefetched these. Returns INVALID_REQUEST if `from` is not in the tier.
+  // `max_bytes`, but there is at least one. The reader also prefetches the next records. It
+  // prefetches more if `from` was in the cache, because the client then probably reads in sequence.
+  // Returns INVALID_REQUEST if `from` is not in the tier.
   Future<absl::StatusOr<TierRead>> Read(Offset from, size_t max_bytes) const;
 
   // These two methods search the offsets from the log start to the end of the tier, like those of

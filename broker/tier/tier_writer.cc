@@ -37,7 +37,8 @@ Future<absl::Status> TierWriter::CompareWithBucket() {
   CO_ASSIGN_OR_RETURN(const auto newest,
                       co_await FindNameOfNewestRoot(environment_.client, options_.partition));
   if (!newest) co_return absl::OkStatus();
-  // The sweep would delete the records of those commits if this writer continued its pointer.
+  // The bucket may have commits that the metadata lacks. If this writer continued its old pointer,
+  // the sweep would later delete the records of those commits.
   if (newest->authority > options_.authority || newest->generation > pointer_.generation() + 1) {
     co_return MakeError(
         v1::POLICY_VIOLATION,
@@ -87,7 +88,7 @@ Future<absl::Status> TierWriter::Append(Upload upload) {
                                                                     options_.chunk_bytes, now));
   const Manifest manifest(environment_.cache, options_.partition, pointer_);
   CO_ASSIGN_OR_RETURN(const auto root, co_await manifest.Root());
-  // This trial saves the upload of batches that do not fit.
+  // Check on a copy that the batches continue the tier, so that wrong ones are not uploaded.
   CO_RETURN_IF_ERROR(ManifestEdit(*root, options_.page_extents).Append(object));
   const ObjectName name = NewName(ObjectKind::kRecords, object.extent.first_offset(), generation);
   CO_ASSIGN_OR_RETURN(*object.extent.mutable_contents(),

@@ -32,10 +32,11 @@ namespace conclave::tier {
 // Each change uploads new objects, and then asks the controller to commit a new pointer. The writer
 // deletes nothing; see Sweep.
 //
-// Create at most one writer for each TierAuthority of a partition, and take the authority and the
-// pointer from the same state of the metadata. Only one call may run at a time. A change fails with
-// POLICY_VIOLATION if a restored cluster has claimed the bucket. Destroying its future has the same
-// effect as an error.
+// Create at most one writer for each TierAuthority of a partition. This class cannot check that:
+// with two writers, a restore may choose a root whose objects were swept. Take the authority and
+// the pointer from the same state of the metadata. Only one call may run at a time. A change fails
+// with POLICY_VIOLATION if a restored cluster has claimed the bucket. Destroying the future of a
+// call has the same effect as an error.
 //
 // Not thread-safe; use it on the executor of its client. It must outlive its futures.
 class TierWriter {
@@ -104,7 +105,7 @@ class TierWriter {
   const Options options_;
   Environment environment_;
   v1::TierPointer pointer_;
-  // True if no root in the bucket is newer than the pointer allows.
+  // True after Prepare() has compared the pointer with the roots in the bucket.
   bool knows_bucket_ = false;
   // A commit that the controller may have accepted. Until that is known, the writer stores no other
   // root. So the newest root in the bucket always continues the committed one.

@@ -70,8 +70,8 @@ class SyncPool : public SyncRunner {
   Jobs syncs_ ABSL_GUARDED_BY(mutex_);
   // This queue has one entry for each further thread that a running batch can use.
   std::deque<std::shared_ptr<SyncBatch>> help_wanted_ ABSL_GUARDED_BY(mutex_);
-  // The number of threads that may still join a running batch. Two threads always stay free for new
-  // batches and other tasks.
+  // The number of threads that may still join a running batch. It starts two below the size of the
+  // pool, so that helping cannot occupy all threads.
   int free_helpers_ ABSL_GUARDED_BY(mutex_);
   Jobs low_priority_ ABSL_GUARDED_BY(mutex_);
   bool low_priority_running_ ABSL_GUARDED_BY(mutex_) = false;

@@ -14,7 +14,8 @@ namespace conclave::tier {
 
 enum class ObjectKind { kRoot, kPage, kRecords };
 
-// The name of an object within the folder of its partition. No name is ever used for other bytes.
+// The name of an object within the folder of its partition. A writer never stores different
+// contents under the same name.
 struct ObjectName {
   // Returns nullopt for all texts that ToString() does not return. Nobody may delete such an
   // object, because a later version or another program may have written it.
@@ -28,13 +29,13 @@ struct ObjectName {
   }
 
   ObjectKind kind = ObjectKind::kRoot;
-  // It is 0 for a root.
+  // The first offset that the object covers; 0 for a root.
   Offset first_offset;
   // The leader that has written the object.
   TierAuthority authority;
   // The generation of the commit for which the object was written.
   int64_t generation = 0;
-  // It increases with each object of the same authority. Its lower half is random.
+  // The upper 32 bits count the objects of one authority. The lower 32 bits are random.
   uint64_t serial = 0;
 
   friend bool operator==(const ObjectName&, const ObjectName&) = default;

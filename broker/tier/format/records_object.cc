@@ -20,7 +20,7 @@
 namespace conclave::tier {
 namespace {
 
-// This is far more than the largest batch.
+// An index that describes a larger chunk is damaged, because no batch comes near this size.
 constexpr uint64_t kMaxChunkBytes = uint64_t{128} << 20;
 
 uint32_t ChecksumOf(const Buffer& bytes) {

@@ -26,14 +26,14 @@ struct RecordsObject {
                                                 const log::AbortedTransactions& aborted,
                                                 size_t chunk_bytes, WallTime now);
 
-  // The extent lacks its `contents`.
+  // The manifest's entry for the object. The caller sets its `contents` after the upload.
   v1::TierExtent extent;
   v1::TierIndex index;
   // The leader epochs of the batches.
   std::vector<v1::TierEpoch> epochs;
   // The producers that have a marker among the batches.
   std::set<ProducerId> ended_transactions;
-  // The transactions whose last batch here is not their marker.
+  // The transactions that are still open at the end of the batches.
   std::map<ProducerId, v1::TierCutTransaction> cut_transactions;
 };
 

@@ -17,8 +17,8 @@ namespace conclave::tier {
 inline constexpr size_t kMaxSealedBytes = size_t{16} << 20;
 
 // Returns the message, followed by a checksum that also covers the key of its object. So a reader
-// notices the contents of another object, too. Returns UNSUPPORTED_VERSION if the message needs a
-// higher feature level, and MESSAGE_TOO_LARGE if no reader would accept it.
+// also notices if the store returns the wrong object. Returns UNSUPPORTED_VERSION if the message
+// needs a higher feature level, and MESSAGE_TOO_LARGE if no reader would accept it.
 absl::StatusOr<std::string> Seal(const google::protobuf::Message& message, const std::string& key,
                                  FeatureLevel level);
 

@@ -36,7 +36,7 @@ TEST(SealedMessageTest, NoticesEveryChangedByteAndAnotherKey) {
 TEST(SealedMessageTest, ObeysTheFeatureLevel) {
   EXPECT_EQ(ErrorCodeOf(Seal(RootEndingAt(7), "a", kTierLevel - 1).status()),
             v1::UNSUPPORTED_VERSION);
-  // A page has no field with the number of the root's `end`.
+  // A root that is read as a page has an unknown field, like a message of a later version.
   v1::TierPage page;
   EXPECT_EQ(ErrorCodeOf(Unseal(Buffer(*Seal(RootEndingAt(7), "a", kTierLevel)), "a", page)),
             v1::UNSUPPORTED_VERSION);

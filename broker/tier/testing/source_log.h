@@ -47,7 +47,7 @@ class SourceLog {
   log::AbortedTransactions AbortedIn(Offset from, Offset to) const;
 
   Random random_;
-  // The batches by the offsets after them.
+  // The key of each batch is the offset after its last record.
   std::map<Offset, Buffer> batches_;
   // All records except the markers.
   std::vector<log::TimestampedOffset> records_;

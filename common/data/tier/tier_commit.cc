@@ -24,7 +24,7 @@ absl::Status CheckTierCommit(const TierCommit& commit, const TierAuthority& pres
         absl::StrCat("the upload continues the generation ", commit.replaced_generation,
                      " of the tier, but that has the generation ", current.generation()));
   }
-  // A new owner takes what the bucket has, whatever its own metadata says.
+  // Only a new owner may lower the offsets, because it continues the newest root in the bucket.
   const bool goes_back = next.owner() == current.owner() &&
                          (next.log_start() < current.log_start() || next.end() < current.end());
   if (goes_back || next.owner() != present.owner || next.generation() <= current.generation() ||

@@ -11,7 +11,7 @@
 namespace conclave {
 
 // Says who may change the tier of a partition: one leader, in one of its epochs, for one owner of
-// the bucket. The order of the members is the order in time.
+// the bucket. A later authority compares as greater.
 struct TierAuthority {
   // The number of the bucket's owner.
   int32_t owner = 0;

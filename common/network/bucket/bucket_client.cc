@@ -138,7 +138,7 @@ void BucketClient::Count(const BucketRequest& request, const Result& result) {
 
 void BucketClient::Finish(const std::weak_ptr<Attempt>& attempt, Result result) {
   if (attempt.expired()) return;
-  // The coroutine that continues here must be able to destroy the attempt.
+  // Set() resumes the coroutine that owns the attempt, so no reference to the attempt may remain.
   const Future<Result>::Promise promise = attempt.lock()->result;
   promise.Set(std::move(result));
 }

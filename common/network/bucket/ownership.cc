@@ -65,7 +65,7 @@ Future<absl::Status> ClaimBucket(BucketClient& client, Owner owner) {
   const std::string claim = absl::StrCat("cluster.id=", owner.cluster.ToString(),
                                          "\nquorum.id=", owner.quorum.ToString(), "\n");
   const absl::Status put = co_await client.PutIfAbsent(KeyOfClaim(owner.number), Buffer(claim));
-  // The existing object may come from an earlier attempt of the same cluster.
+  // If the claim exists, this cluster may have written it in an attempt whose answer was lost.
   if (!put.ok() && FailureOf(put) != Failure::kAlreadyExists) co_return put;
   co_return co_await CheckOwner(client, owner);
 }

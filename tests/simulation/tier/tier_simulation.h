@@ -43,7 +43,8 @@ class TierSimulation {
     TierAuthority authority;
     // All committed pointers, the oldest first.
     std::vector<v1::TierPointer> pointers;
-    // The greatest end of the tier that an earlier cluster has committed, at any time.
+    // Earlier owners of the bucket have committed uploads up to this offset, so this cluster must
+    // not end below it.
     int64_t promised_end = 0;
   };
 

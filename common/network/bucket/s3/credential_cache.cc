@@ -33,7 +33,8 @@ absl::StatusOr<Credentials> CredentialCache::Current() const {
   const MutexLock lock(mutex_);
   const bool has_expired = credentials_ && credentials_->expires_at &&
                            *credentials_->expires_at <= executor_.clock().WallNow();
-  // The clock of this machine may be wrong, so the store decides about credentials that are new.
+  // Credentials that the source has just returned are used even if they seem to have expired,
+  // because the clock of this machine may be wrong.
   if (credentials_ && (!has_expired || last_error_.ok())) return *credentials_;
   if (!last_error_.ok()) return last_error_;
   return BucketError(Failure::kUnavailable,

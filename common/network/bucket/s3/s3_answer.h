@@ -11,7 +11,7 @@ namespace conclave::bucket {
 
 // Returns the result of `request` from the answer of an S3-compatible store. The message of an
 // error has only the reason and the remedy; the caller adds the request. `prefix` is that of the
-// S3Address. Any answer is safe.
+// S3Address. The function accepts arbitrary bytes in the answer.
 absl::StatusOr<BucketResponse> ReadS3Answer(const BucketRequest& request, const std::string& prefix,
                                             HttpAnswer answer);
 

@@ -29,7 +29,8 @@ absl::StatusOr<S3Request> ToS3Request(const BucketRequest& request, const std::s
   using Kind = BucketRequest::Kind;
   S3Request s3 = {request.kind == Kind::kDelete ? "DELETE" : "GET",
                   "/" + UriEncode(prefix + request.key, "/")};
-  // The signature covers Content-MD5 instead. Some stores do not check the SHA-256 of a body.
+  // The signature covers Content-MD5 instead of the SHA-256 of the body, which some stores do not
+  // check.
   s3.headers["x-amz-content-sha256"] = "UNSIGNED-PAYLOAD";
   if (request.kind == Kind::kPut || request.kind == Kind::kPutIfAbsent) {
     const std::optional<std::string> md5 = ContentMd5(request.body);
