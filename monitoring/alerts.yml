@@ -362,6 +362,24 @@ groups:
           description: >-
             The logs of these replicas grow until compaction works again. Run 'conclave cluster
             health' to see the partitions and the cause. The broker tries again by itself.
+      - alert: ConclaveBucketFails
+        expr: conclave_bucket_failing > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use the bucket"
+          description: >-
+            The backup gets older, the disks fill up, and consumers may not get old records. Run
+            'conclave bucket status' to see the cause. The broker tries again by itself.
+      - alert: ConclaveBucketBehind
+        expr: conclave_bucket_behind > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The uploads of {{ $labels.instance }} are late"
+          description: >-
+            A restore would lack more records than usual. Run 'conclave bucket status' to see
+            whether the lag grows, and check the bandwidth to the store.
 
       # --- Requests
       - alert: ConclaveReadsWait

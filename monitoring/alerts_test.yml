@@ -183,6 +183,21 @@ tests:
           - {labels: '{alertname="ConclaveCompactionFails", instance="b3"}', value: 1}
       - {expr: *firing, eval_time: 3m, exp_samples: []}
 
+  - name: A failing bucket and late uploads after 5 minutes
+    interval: 1m
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x20}
+      - {series: 'conclave_bucket_failing{job="conclave", instance="b1"}', values: 1x7 0x10}
+      - {series: 'conclave_bucket_behind{job="conclave", instance="b2"}', values: 1x7 0x10}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 4m, exp_samples: []}
+      - expr: *firing
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="ConclaveBucketFails", instance="b1"}', value: 1}
+          - {labels: '{alertname="ConclaveBucketBehind", instance="b2"}', value: 1}
+      - {expr: *firing, eval_time: 10m, exp_samples: []}
+
   - name: An offline directory at once, and a nearly full one after 5 minutes
     interval: 1m
     input_series:

@@ -469,10 +469,12 @@ FileChange PartitionLog::BeginTruncation(Offset offset) {
   return BeginCut([offset](LogTruncation& truncation) { return truncation.TruncateTo(offset); });
 }
 
-FileChange PartitionLog::BeginReset(Offset offset, ProducerState::Producers producers) {
-  return BeginCut([offset, producers = std::move(producers)](LogTruncation& truncation) {
-    return truncation.ResetTo(offset, producers);
-  });
+FileChange PartitionLog::BeginReset(Offset offset, ProducerState::Producers producers,
+                                    std::optional<LeaderEpoch> epoch_before) {
+  return BeginCut(
+      [offset, producers = std::move(producers), epoch_before](LogTruncation& truncation) {
+        return truncation.ResetTo(offset, producers, epoch_before);
+      });
 }
 
 FileChange PartitionLog::ContinueInterrupted() {
@@ -488,6 +490,32 @@ void PartitionLog::RemoveBefore(Offset offset) {
 
 Offset PartitionLog::RetentionStart(WallTime now, Offset high_watermark) const {
   return is_truncating() ? log_start() : log::RetentionStart(files_, now, high_watermark);
+}
+
+uint64_t PartitionLog::BytesOfSegmentsFrom(Offset offset) const {
+  uint64_t bytes = 0;
+  for (auto segment = files_.segments.rbegin();
+       segment != files_.segments.rend() && (*segment)->base_offset() >= offset; ++segment) {
+    bytes += (*segment)->size_bytes();
+  }
+  return bytes;
+}
+
+uint64_t PartitionLog::EstimateBytesFrom(Offset offset) const {
+  if (offset >= log_end() || IsInterrupted()) return 0;
+  if (offset <= oldest_segment()) return size_bytes();
+  const Segment& first = files_.SegmentOf(offset);
+  const double share = static_cast<double>(first.next_offset() - offset) /
+                       static_cast<double>(first.next_offset() - first.base_offset());
+  return static_cast<uint64_t>(share * static_cast<double>(first.size_bytes())) +
+         BytesOfSegmentsFrom(first.next_offset());
+}
+
+Offset PartitionLog::EndOfOldestSegment() const {
+  for (const auto& segment : files_.segments) {
+    if (segment->next_offset() > log_start()) return segment->next_offset();
+  }
+  return log_end();
 }
 
 bool PartitionLog::RollIfAged(WallTime now) {

@@ -142,6 +142,13 @@ class PartitionLog {
   // See TransactionIndex::MarkCommitted().
   void MarkCommitted(Offset high_watermark) { files_.derived->MarkCommitted(high_watermark); }
   uint64_t size_bytes() const;
+  // Returns the size of the segments that begin at `offset` or later.
+  uint64_t BytesOfSegmentsFrom(Offset offset) const;
+  // Estimates the size of the records from `offset` on. It assumes that all records of one segment
+  // have the same size.
+  uint64_t EstimateBytesFrom(Offset offset) const;
+  // Returns the end of the oldest segment that has records at or after log_start().
+  Offset EndOfOldestSegment() const;
   size_t segment_count() const { return files_.segments.size(); }
   // The base offset of the oldest segment.
   Offset oldest_segment() const { return files_.segments.front()->base_offset(); }
@@ -247,8 +254,10 @@ class PartitionLog {
 
   // Removes all records. The log then starts and ends at `offset`, durably. A follower does this if
   // its log ends before the leader's log starts. `producers` is the leader's state of producers
-  // whose batches the leader's log no longer has.
-  FileChange BeginReset(Offset offset, ProducerState::Producers producers);
+  // whose batches the leader's log no longer has. `epoch_before` is the leader epoch of the record
+  // before `offset`. The log remembers it unless a crash or a full disk interrupts the reset.
+  FileChange BeginReset(Offset offset, ProducerState::Producers producers,
+                        std::optional<LeaderEpoch> epoch_before = std::nullopt);
 
   // True while a change of the kind kTruncation is unfinished.
   bool is_truncating() const { return running_ == FileChange::Kind::kTruncation; }
@@ -270,6 +279,8 @@ class PartitionLog {
   // Starts a new segment if the newest one has reached the age `segment.ms`, and returns true then.
   // Call this regularly, so that it also happens in partitions without new records.
   bool RollIfAged(WallTime now);
+  // Starts a new segment, unless the newest one is empty.
+  void Roll() { maintenance_.RequestRoll(); }
   // Stores the leader epochs and the producers, if a new segment was started since the last time.
   // The next start then has less to read.
   void Checkpoint();

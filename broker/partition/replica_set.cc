@@ -11,12 +11,21 @@
 #include "common/base/error/error.h"
 #include "common/data/config/deleted_topic_policy.h"
 #include "common/data/metadata/offsets_topic.h"
+#include "common/data/metadata/partition_tier.h"
 #include "common/network/rpc/replication_payloads.h"
 
 namespace conclave::broker {
 namespace {
 
 constexpr uint64_t kLogsAreOpen = 1;
+
+// Returns false if the elected replica must first get the end of its log from the bucket. Otherwise
+// it would give offsets to new records that uploaded ones have already.
+bool MayLead(const Partition& partition, const Replica& replica) {
+  if (replica.leader() != nullptr && replica.leader()->leader_epoch() == partition.leader_epoch)
+    return true;
+  return !replica.tier().is_outdated && replica.ContinuesTier();
+}
 
 // Returns only the brokers of the partition, because each leader keeps its own copy.
 std::map<BrokerId, replication::LeaderReplica::BrokerInfo> BrokersOf(const MetadataImage& image,
@@ -298,6 +307,9 @@ void ReplicaSet::Apply(const MetadataDelta& delta) {
   if (!delta.brokers.empty()) ApplyBrokers();
   for (const auto& [topic, name] : delta.purged_topics) DeletePartitionsOf(topic);
   for (const PartitionId& id : delta.partitions) ApplyPartition(id);
+  for (const PartitionId& id : delta.bucket_changed ? image_.PartitionsOn(self()) : delta.tiers) {
+    if (options_.shard.Holds(id, image_.FindPartition(id))) ApplyPartition(id);
+  }
   for (const TopicId topic : delta.topic_configs) {
     const Topic* found = image_.FindTopic(topic);
     if (found == nullptr) continue;
@@ -346,10 +358,18 @@ void ReplicaSet::ApplyPartition(const PartitionId& id) {
     replica->Rename(topic->name, topic->deletion ? std::make_shared<TopicTraffic>()
                                                  : opener_.traffic().Of(topic->name));
   }
+  replica->SetTier(PartitionTier::Of(image_, *topic, id.index));
   replica->SetConfig(ResolveTopicConfig(WithRequiredTopicConfigs(topic->name, topic->configs),
                                         partition->ReplicasForMinIsr()));
   // OnTruncated() applies the role afterwards.
   if (!replica->is_truncating()) ApplyRole(*topic, *partition, *replica);
+}
+
+void ReplicaSet::OnLoadedFromTier(const PartitionId& id) {
+  if (!is_serving()) return;
+  ApplyPartition(id);
+  reporter_.Update();
+  if (observer_) observer_(nullptr);
 }
 
 void ReplicaSet::ApplyRole(const Topic& topic, const Partition& partition, Replica& replica) {
@@ -359,9 +379,9 @@ void ReplicaSet::ApplyRole(const Topic& topic, const Partition& partition, Repli
   replica.SetNotCompared(partition.WasNotCompared(member));
   replica.SetBeingAdded(replica.is_future() ||
                         (partition.IsBeingAdded(member) && !partition.InIsr(member)));
-  if (partition.leader == member) {
+  if (partition.leader == member && MayLead(partition, replica)) {
     BecomeLeader(topic, partition, replica);
-  } else if (partition.leader == kNoBroker) {
+  } else if (partition.leader == member || partition.leader == kNoBroker) {
     receiver_.End(replica.id());
     replica.EndRole();
   } else {
@@ -526,12 +546,20 @@ void ReplicaSet::EverySecond() {
   logs_.ReviewDeletedLogs();
   if (!lease_.IsMetadataCurrent()) EndFollowerReads();
   if (run_state_.IsRunning() && has_roles_) {
+    FreeUploadedSpace();
     RetryFailedCreations();
     journal_.Update();
     producer_expiry_.Tick(environment_.executor.clock().Now());
     if (reporter_.HasDamage()) reporter_.Update();
     if (!logs_.IsMoving()) checkpointer_.Tick(/*is_urgent=*/creator_.IsWaiting());
   }
+}
+
+void ReplicaSet::FreeUploadedSpace() {
+  if (!image_.bucket().is_set() || !space().WantsUploadedSpace()) return;
+  partitions_.ForEachReplica([this](Replica& replica) {
+    if (replica.tier().LimitsDeletion()) ReplicaHandle(pending_, &replica)->FreeUploadedSpace();
+  });
 }
 
 void ReplicaSet::CheckRoomForDeletedTopics() {
@@ -567,6 +595,10 @@ void ReplicaSet::ApplyRetention() {
   VisitReplicas(
       partitions_, run_state_, environment_.executor,
       [this](Replica& replica) {
+        if (has_roles_ && replica.tier().LimitsDeletion()) {
+          ReplicaHandle(pending_, &replica)->ApplyRetention();
+          return true;
+        }
         // The settings of an unconfirmed leader may be outdated.
         if (!has_roles_ || replica.leader() == nullptr || !lease_.Holds(replica)) return true;
         // Retention skips a deleted topic, because nobody could correct its settings.

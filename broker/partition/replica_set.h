@@ -50,6 +50,7 @@
 #include "common/base/types/ids.h"
 #include "common/data/metadata/delta.h"
 #include "common/data/metadata/image.h"
+#include "common/data/metadata/partition.h"
 #include "common/data/metadata/shard_scope.h"
 #include "common/network/rpc/failover_caller.h"
 #include "common/network/rpc/server.h"
@@ -179,6 +180,9 @@ class ReplicaSet {
   // time, the executor never waits for the disk.
   bool is_serving() const { return has_roles_ && run_state_.IsRunning(); }
 
+  // Reports that the log of an elected replica continues its tier now, so that it can lead.
+  void OnLoadedFromTier(const PartitionId& id);
+
   // Prepares a planned change of the partition's leader; see LeaderReplica::PrepareHandover().
   // Returns true if that change would lose no acknowledged record now.
   bool PrepareHandover(const PartitionId& id);
@@ -234,6 +238,7 @@ class ReplicaSet {
   void RetryFailedCreations();
 
   void EverySecond();
+  void FreeUploadedSpace();
   void CheckRoomForDeletedTopics();
   void ApplyRetention();
   void CloseWhenIdle();

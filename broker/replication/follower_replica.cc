@@ -82,7 +82,7 @@ FollowerReplica::Next FollowerReplica::OnBeginAt(FetchSession session, LeaderEpo
   }
   open_ = false;
   is_resetting_ = true;
-  log_.BeginReset(begin.first_batch, producers);
+  log_.BeginReset(begin.first_batch, producers, begin.epoch_before);
   return Truncating{};
 }
 

@@ -25,7 +25,7 @@ class FollowerLog {
   // offset. If there is none, returns kNoEpoch and the start of the first epoch, or the log end if
   // no epoch is known.
   virtual EpochEnd EndOfEpoch(LeaderEpoch epoch) const = 0;
-  // The log start offset. It is durable.
+  // The first offset that clients can read. It is durable.
   virtual Offset log_start() const = 0;
   // True if the log has lost records, so that the follower needs a full copy of the leader's log.
   virtual bool needs_full_copy() const = 0;
@@ -40,8 +40,10 @@ class FollowerLog {
   // sync that began after the truncation.
   virtual void BeginTruncation(Offset end) = 0;
   // Deletes all records. The log then starts and ends at `offset`, durably. `producers` is the
-  // leader's state of producers whose batches are before that offset.
-  virtual void BeginReset(Offset offset, const v1::RememberedProducers& producers) = 0;
+  // leader's state of producers whose batches are before that offset. `epoch_before` is the leader
+  // epoch of the record before it, if the leader has sent one.
+  virtual void BeginReset(Offset offset, const v1::RememberedProducers& producers,
+                          std::optional<LeaderEpoch> epoch_before) = 0;
 
   // Moves the log start to `offset`, like the leader's. This happens later, when the records below
   // `offset` are durable.
@@ -119,6 +121,7 @@ class FollowerReplica {
     Offset first_batch;
     Offset log_start{};
     Offset tombstones_removed_below{};
+    std::optional<LeaderEpoch> epoch_before = {};
   };
   // Deletes all records and starts the log at the leader's first batch. If the follower has asked
   // for a full copy, changes nothing and returns Replace. Returns Stopped if this would delete

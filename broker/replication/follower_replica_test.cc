@@ -3,10 +3,13 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "common/base/error/error.h"
+#include "common/base/types/ids.h"
+#include "conclave/v1/replication.pb.h"
 
 namespace conclave::replication {
 namespace {
@@ -36,7 +39,8 @@ class FakeFollowerLog : public FollowerLog {
     epochs.resize(static_cast<size_t>(end.value()));
     durable = std::min(durable, end.value());
   }
-  void BeginReset(Offset offset, const v1::RememberedProducers& producers) override {
+  void BeginReset(Offset offset, const v1::RememberedProducers& producers,
+                  std::optional<LeaderEpoch>) override {
     remembered = producers.producers_size();
     epochs = std::string(static_cast<size_t>(offset.value()), '0');
     durable = offset.value();

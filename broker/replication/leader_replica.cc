@@ -132,19 +132,23 @@ LeaderReplica::Answer LeaderReplica::Positioned(const Position& position, Monoto
   follower.log_start = std::max(follower.log_start, position.log_start);
 
   if (position.needs_full_copy) return PrepareFullCopy(position.follower, follower);
-  const Offset log_start = log_.log_start();
+  const Offset log_start = log_.local_start();
   const Offset first_batch = log_.first_batch();
+  const BeginAt begin{std::max(first_batch, log_.uploaded_end())};
   // The follower lacks records that are deleted here, or its log ends in the middle of the first
   // batch of this log. Batches are copied as a whole, so the follower starts again with that one.
   if (position.log.end <= log_start && position.log.end != first_batch && log_start > Offset(0)) {
-    return position.log.end > first_batch ? StartOver(follower) : BeginAt{first_batch};
+    return position.log.end > first_batch ? StartOver(follower) : begin;
   }
+  // A new replica copies only what is not uploaded (KIP-1023).
+  if (position.log.end == position.log_start && position.log.end < log_.uploaded_end())
+    return begin;
   if (position.log.end == position.log_start) follower.tombstones_removed_since_empty = Offset();
   if (position.last_epoch != kNoEpoch) {
     const EpochEnd ours = log_.EndOfEpoch(position.last_epoch);
     // All records in this log have later leader epochs than the follower's last one, so the two
     // logs have no records in common.
-    if (ours.epoch == kNoEpoch && log_start > Offset(0)) return BeginAt{first_batch};
+    if (ours.epoch == kNoEpoch && log_start > Offset(0)) return begin;
     if (ours.epoch != position.last_epoch || position.log.end > ours.end) return ours;
   } else if (position.log.end > log_position_.end) {
     return EpochEnd{kNoEpoch, log_start};
@@ -198,7 +202,7 @@ LeaderReplica::Answer LeaderReplica::PrepareFullCopy(BrokerId broker, Follower& 
 LeaderReplica::BeginAt LeaderReplica::StartOver(Follower& follower) const {
   follower.acknowledged.reset();
   follower.log_start = Offset();
-  return BeginAt{log_.first_batch()};
+  return BeginAt{std::max(log_.first_batch(), log_.uploaded_end())};
 }
 
 void LeaderReplica::Acknowledged(BrokerId broker, BrokerEpoch broker_epoch, FetchSession session,

@@ -31,10 +31,15 @@ class LeaderLog {
   // offset. If there is none, returns kNoEpoch and the start of the first epoch, or the log end if
   // no epoch is known.
   virtual EpochEnd EndOfEpoch(LeaderEpoch epoch) const = 0;
-  // The log start offset. It increases when old records are deleted.
+  // The first offset that clients can read. It increases when old records are deleted.
   virtual Offset log_start() const = 0;
-  // The base offset of the first batch in the log. It is less than log_start() if the log starts in
-  // the middle of a batch.
+  // The first offset on the leader's disk. It is greater than log_start() if earlier records are
+  // only in the bucket.
+  virtual Offset local_start() const { return log_start(); }
+  // A follower need not copy the records below this offset, because the bucket has them.
+  virtual Offset uploaded_end() const { return Offset(0); }
+  // The base offset of the first batch in the log. It is less than local_start() if the log starts
+  // in the middle of a batch.
   virtual Offset first_batch() const = 0;
   // Compaction may have removed tombstones below this offset. It is not greater than the log end.
   virtual Offset tombstones_removed_below() const = 0;
@@ -128,7 +133,8 @@ class LeaderReplica {
   // Answer: the follower must delete its log, start an empty one at `offset` (the leader's first
   // batch), and report its position again. The leader answers this if the follower's log ends
   // before the leader's log starts, if the two logs have no leader epoch in common, if the
-  // follower has missed tombstones that are removed here, or if it needs a full copy.
+  // follower has missed tombstones that are removed here, or if it needs a full copy. If the
+  // partition has a tier, `offset` is its end, and an empty follower gets this answer, too.
   struct BeginAt {
     Offset offset;
   };

@@ -54,6 +54,8 @@ v1::DescribeBrokerResponse DescribeShard(Shard& shard, int directory,
     described.set_failing_for_ms((now - failure.since).milliseconds());
   }
   response.set_partition_with_too_many_producers(replicas.producer_expiry().crowded_partition());
+  if (replicas.image().bucket().is_set())
+    *response.mutable_bucket()->add_uploads() = shard.tiers().Report();
   if (request.with_traffic()) AddTraffic(shard.replicas(), response);
   if (!request.with_logs()) return response;
   replicas.partitions().ForEachReplica([&](const Replica& replica) {

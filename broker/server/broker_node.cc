@@ -3,6 +3,7 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -10,12 +11,14 @@
 #include "broker/server/broker_description.h"
 #include "broker/server/contact/traffic_survey.h"
 #include "broker/server/handover.h"
+#include "broker/server/metrics/bucket_metrics.h"
 #include "broker/server/services/cluster_metadata.h"
 #include "broker/server/services/metadata_permissions.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/config/cluster_settings.h"
 #include "common/data/config/topic_defaults.h"
+#include "common/data/metadata/image.h"
 #include "common/network/rpc/admin_methods.h"
 #include "common/network/rpc/client.h"
 #include "common/network/rpc/metadata_methods.h"
@@ -121,6 +124,7 @@ BrokerNode::BrokerNode(const BrokerConfig& config, ClusterId cluster_id, Environ
                  .on_corrupt = [this](const absl::Status& why) { Fail(why); },
                  .on_voters = [this] { OnVoters(); }},
                 environment_.transport, executor_, environment_.random.Fork("metadata")),
+      bucket_(config.broker_id, cluster_id, config.bucket, BucketEnvironment()),
       shards_(metadata_.image(), executor_, ShardEvents()),
       producer_ids_(
           config.broker_id,
@@ -149,16 +153,38 @@ std::unique_ptr<FailoverCaller> BrokerNode::ControllerCaller(
                               .broker_history = std::move(history)});
 }
 
-Shard::Context BrokerNode::ShardContext() const {
+BucketService::Environment BrokerNode::BucketEnvironment() const {
+  Executor& executor =
+      environment_.bucket_executor != nullptr ? *environment_.bucket_executor : executor_;
+  return {.executor = executor,
+          .open = environment_.open_bucket ? environment_.open_bucket
+                                           : RealBucketOpener(config_.bucket),
+          .transport = environment_.transport,
+          .random = environment_.random.Fork("bucket"),
+          .controllers = [this, &executor](std::function<const MetadataImage&()> image) {
+            return ControllerCaller(executor, kForwardAttemptTimeout, [image] {
+              return SerializeHistory(image().history(), image());
+            });
+          }};
+}
+
+void BrokerNode::AddMetrics(MetricSamples& samples) const {
+  AddSessionMetrics(serving_, image().position().index, samples);
+  if (const auto report = bucket_.Report()) AddBucketMetrics(*report, samples);
+}
+
+Shard::Context BrokerNode::ShardContext() {
   return {.config = config_,
           .cluster_id = cluster_id_,
           .transport = environment_.transport,
           .random = environment_.random.Fork("shards"),
-          .controllers = [this](Executor& executor, std::function<const MetadataImage&()> image) {
-            return ControllerCaller(executor, kAttemptTimeout, [image] {
-              return SerializeHistory(image().history(), image());
-            });
-          }};
+          .controllers =
+              [this](Executor& executor, std::function<const MetadataImage&()> image) {
+                return ControllerCaller(executor, kAttemptTimeout, [image] {
+                  return SerializeHistory(image().history(), image());
+                });
+              },
+          .bucket = bucket_};
 }
 
 ShardSet::Events BrokerNode::ShardEvents() {
@@ -192,6 +218,7 @@ void BrokerNode::AddMethods(MethodTable& table) {
   AddAdminMethods(table);
   shards_.AddMethods(table, gate_);
   producer_ids_.AddMethods(table);
+  bucket_.AddMethods(table);
   table.Unary(replication_methods::kPrepareHandover, executor_,
               [this](const v1::PrepareHandoverRequest& request, const RequestContext&,
                      Responder<v1::PrepareHandoverResponse> respond) {
@@ -390,6 +417,8 @@ void BrokerNode::DescribeSelf(const v1::DescribeBrokerRequest& request, Permissi
     if (sees_state && environment_.describe_security)
       environment_.describe_security(*response.mutable_security());
     if (sees_state) *response.mutable_version() = shards_.DescribeVersion();
+    if (const auto report = sees_state ? bucket_.Report() : std::nullopt)
+      response.mutable_bucket()->MergeFrom(*report);
     if (sees_state && request.with_traffic()) AddProduceDurations(produce_statistics_, response);
     AddConfiguration(config_, request.with_settings(), response);
     if (request.with_settings()) AddDynamicSettings(image(), config_.broker_id, response);
@@ -437,6 +466,7 @@ void BrokerNode::OnMetadata(const MetadataDelta& delta) {
   addresses_.Update(image());
   if (has_caught_up_) gate_->policy().Publish(image().security());
   if (has_caught_up_ || IsRegisteredInImage()) FollowSettings();
+  bucket_.OnMetadata(image());
   shards_.OnMetadata(delta);
   contact_service_.OnMetadata();
   RenewLease();
@@ -473,6 +503,7 @@ void BrokerNode::FollowSettings() {
   auto_creator_.SetPartitions(config.default_partitions);
   gate_->request_memory().SetLimit(config.request_memory_bytes);
   shards_.SetConfig(config);
+  bucket_.SetConfig(config.bucket);
   if (environment_.on_config) environment_.on_config(config);
 }
 

@@ -10,6 +10,8 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/listener/advertised_addresses.h"
+#include "broker/server/bucket/bucket_service.h"
+#include "broker/server/bucket/bucket_session.h"
 #include "broker/server/contact/contact_service.h"
 #include "broker/server/contact/metadata_confirmations.h"
 #include "broker/server/controller_session.h"
@@ -18,9 +20,11 @@
 #include "broker/server/services/cluster_metadata.h"
 #include "broker/server/services/producer_ids.h"
 #include "broker/server/services/topic_auto_creator.h"
+#include "broker/server/shards/shard.h"
 #include "broker/server/shards/shard_set.h"
 #include "broker/server/unreachable_brokers.h"
 #include "common/base/executor/executor.h"
+#include "common/base/metrics/metric_samples.h"
 #include "common/base/random/random.h"
 #include "common/data/config/broker_config.h"
 #include "common/data/feature/release.h"
@@ -59,6 +63,10 @@ class BrokerNode {
     Release release = ThisRelease();
     // Called on `executor` after the metadata has changed settings of this broker. May be empty.
     std::function<void(const BrokerConfig&)> on_config = nullptr;
+    // Runs the work for the bucket; nullptr: `executor` does.
+    Executor* bucket_executor = nullptr;
+    // Empty: the broker uses real stores.
+    BucketOpener open_bucket = nullptr;
   };
 
   // Opens the data directories. Returns the error of the first one if none can be used.
@@ -89,10 +97,8 @@ class BrokerNode {
   const AdvertisedAddresses& addresses() const { return addresses_; }
   // Must be used on `executor`.
   ShardSet& shards() { return shards_; }
-  // Adds the metrics of the broker's session. Must be called on `executor`.
-  void AddMetrics(MetricSamples& samples) const {
-    AddSessionMetrics(serving_, image().position().index, samples);
-  }
+  // Adds the metrics of the broker's session and of the bucket. Must be called on `executor`.
+  void AddMetrics(MetricSamples& samples) const;
   // Returns the reason why this broker does not serve clients; empty if it does. With `in_sync`,
   // all its replicas must also be in sync. Must be called on `executor`.
   std::string WhyNotReady(bool in_sync) const;
@@ -114,7 +120,8 @@ class BrokerNode {
   // `history` returns Caller.broker_history, and is called on `executor`.
   std::unique_ptr<FailoverCaller> ControllerCaller(Executor& executor, Duration attempt_timeout,
                                                    std::function<std::string()> history) const;
-  Shard::Context ShardContext() const;
+  BucketService::Environment BucketEnvironment() const;
+  Shard::Context ShardContext();
   ShardSet::Events ShardEvents();
   ContactService::Events ContactEvents();
   v1::RegisterBrokerRequest Registration(const std::string& endpoint,
@@ -158,6 +165,7 @@ class BrokerNode {
   const std::unique_ptr<FailoverCaller> controllers_;
   const std::unique_ptr<FailoverCaller> own_requests_;
   MetadataFollower metadata_;
+  BucketService bucket_;
   ShardSet shards_;
   ProducerIds producer_ids_;
   UnreachableBrokers unreachable_;

@@ -195,7 +195,8 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
            [&started](const BrokerConfig& live) {
              ConfigureProcess(live);
              started->SetConfig(live);
-           }});
+           },
+       .bucket_executor = &threads.bucket()});
   if (!created.ok()) return created.status();
   BrokerNode& node = **created;
   MethodTable methods(guard->gate());

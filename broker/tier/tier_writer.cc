@@ -11,6 +11,7 @@
 #include "broker/tier/root_search.h"
 #include "common/base/error/coroutine_macros.h"
 #include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
 #include "common/network/bucket/bucket_error.h"
@@ -66,7 +67,9 @@ Future<absl::Status> TierWriter::AdoptNewestRoot() {
                      KeyOf(options_.partition, known->ToString()),
                      " nor a newer one. Check whether somebody has deleted objects"));
   }
-  if (!found) co_return absl::OkStatus();
+  if (!found && pointer_.owner() == 0) co_return absl::OkStatus();
+  // The metadata waits for a pointer of this owner, even if the tier is empty.
+  if (!found) co_return co_await Publish(v1::TierRoot(), pointer_.generation() + 1);
   if (newest->authority == options_.authority) objects_ = std::max(objects_, newest->serial >> 32);
   co_return co_await Publish(found->root, std::max(newest->generation, pointer_.generation()) + 1);
 }
@@ -82,22 +85,58 @@ Future<absl::Status> TierWriter::StartAt(Offset offset) {
 
 Future<absl::Status> TierWriter::Append(Upload upload) {
   CO_RETURN_IF_ERROR(CheckPrepared());
-  const int64_t generation = pointer_.generation() + 1;
+  const Manifest manifest(environment_.cache, options_.partition, pointer_);
+  CO_ASSIGN_OR_RETURN(const auto root, co_await manifest.Root());
+  CO_ASSIGN_OR_RETURN(const v1::TierRoot next, co_await Extend(*root, std::move(upload)));
+  co_return co_await Publish(next, pointer_.generation() + 1);
+}
+
+Future<absl::StatusOr<v1::TierRoot>> TierWriter::Extend(v1::TierRoot root, Upload upload) {
   const WallTime now = environment_.client.executor().clock().WallNow();
   CO_ASSIGN_OR_RETURN(RecordsObject object, RecordsObject::Describe(upload.batches, upload.aborted,
                                                                     options_.chunk_bytes, now));
-  const Manifest manifest(environment_.cache, options_.partition, pointer_);
-  CO_ASSIGN_OR_RETURN(const auto root, co_await manifest.Root());
   // Check on a copy that the batches continue the tier, so that wrong ones are not uploaded.
-  CO_RETURN_IF_ERROR(ManifestEdit(*root, options_.page_extents).Append(object));
-  const ObjectName name = NewName(ObjectKind::kRecords, object.extent.first_offset(), generation);
+  CO_RETURN_IF_ERROR(ManifestEdit(root, options_.page_extents).Append(object));
+  const ObjectName name =
+      NewName(ObjectKind::kRecords, object.extent.first_offset(), pointer_.generation() + 1);
   CO_ASSIGN_OR_RETURN(*object.extent.mutable_contents(),
                       co_await Store(name, std::move(upload.batches), object.index));
-  ManifestEdit edit(*root, options_.page_extents);
+
+  ManifestEdit edit(std::move(root), options_.page_extents);
   CO_RETURN_IF_ERROR(edit.Append(object));
   edit.SetProducers(std::move(upload.producers), kMaxStoredProducers);
   CO_RETURN_IF_ERROR(co_await StoreFullPages(edit));
-  co_return co_await Publish(edit.root(), generation);
+  co_return edit.root();
+}
+
+absl::Status TierWriter::BeginReplacement(Offset start, bool is_backup) {
+  RETURN_IF_ERROR(CheckPrepared());
+  if (!pointer_.is_backup() && pointer_.log_start() < pointer_.end()) {
+    return MakeError(v1::INVALID_REQUEST,
+                     "the tier cannot be replaced, because it may have the only copy of records");
+  }
+  replacement_.emplace();
+  replacement_->set_log_start(start.value());
+  replacement_->set_end(start.value());
+  replacement_->set_is_backup(is_backup);
+  return absl::OkStatus();
+}
+
+absl::StatusOr<v1::TierRoot> TierWriter::TakeReplacement() {
+  RETURN_IF_ERROR(CheckPrepared());
+  if (!replacement_) return MakeError(v1::NOT_READY, "the replacement of the tier was abandoned");
+  return *std::exchange(replacement_, std::nullopt);
+}
+
+Future<absl::Status> TierWriter::AddToReplacement(Upload upload) {
+  CO_ASSIGN_OR_RETURN(v1::TierRoot root, TakeReplacement());
+  CO_ASSIGN_OR_RETURN(replacement_, co_await Extend(std::move(root), std::move(upload)));
+  co_return absl::OkStatus();
+}
+
+Future<absl::Status> TierWriter::FinishReplacement() {
+  CO_ASSIGN_OR_RETURN(const v1::TierRoot root, TakeReplacement());
+  co_return co_await Publish(root, pointer_.generation() + 1);
 }
 
 Future<absl::Status> TierWriter::Expire(Retention retention) {
@@ -149,6 +188,8 @@ Future<absl::Status> TierWriter::StoreFullPages(ManifestEdit& edit) {
 }
 
 Future<absl::Status> TierWriter::Publish(const v1::TierRoot& root, int64_t generation) {
+  // After this commit, a sweep may delete the objects of a replacement.
+  replacement_.reset();
   const ObjectName name = NewName(ObjectKind::kRoot, 0, generation);
   // A root that no reader accepts would make all records of the tier unreadable.
   CO_RETURN_IF_ERROR(CheckRoot(root, KeyOf(options_.partition, name.ToString())));

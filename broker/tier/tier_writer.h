@@ -19,6 +19,7 @@
 #include "common/base/buffer/buffer.h"
 #include "common/base/executor/future.h"
 #include "common/base/random/random.h"
+#include "common/base/types/ids.h"
 #include "common/data/feature/release.h"
 #include "common/data/metadata/partition.h"
 #include "common/data/tier/tier_commit.h"
@@ -90,6 +91,13 @@ class TierWriter {
   // Removes records from the partition for good. Does nothing unless the retention is due.
   Future<absl::Status> Expire(Retention retention);
 
+  // These three methods replace all records of the tier with one commit. The tier must be a backup,
+  // or have no records. The new one begins at `start`. Any other change abandons the replacement,
+  // and so does an error.
+  absl::Status BeginReplacement(Offset start, bool is_backup);
+  Future<absl::Status> AddToReplacement(Upload upload);
+  Future<absl::Status> FinishReplacement();
+
  private:
   absl::Status CheckPrepared() const;
   Future<absl::Status> CompareWithBucket();
@@ -98,6 +106,9 @@ class TierWriter {
   // Uploads an object that has `prefix` and then the sealed message. Returns the message's range.
   Future<absl::StatusOr<v1::TierRange>> Store(ObjectName name, Buffer prefix,
                                               const google::protobuf::Message& message);
+  // Uploads the batches, and returns `root` with them.
+  Future<absl::StatusOr<v1::TierRoot>> Extend(v1::TierRoot root, Upload upload);
+  absl::StatusOr<v1::TierRoot> TakeReplacement();
   Future<absl::Status> StoreFullPages(ManifestEdit& edit);
   Future<absl::Status> Publish(const v1::TierRoot& root, int64_t generation);
   Future<absl::Status> Confirm();
@@ -110,6 +121,8 @@ class TierWriter {
   // A commit that the controller may have accepted. Until that is known, the writer stores no other
   // root. So the newest root in the bucket always continues the committed one.
   std::optional<TierCommit> unconfirmed_;
+  // The root of an unfinished replacement. Its objects are for the next generation.
+  std::optional<v1::TierRoot> replacement_;
   uint64_t objects_ = 0;
 };
 

@@ -14,6 +14,7 @@
 #include "common/network/rpc/call_nodes.h"
 #include "common/network/rpc/client.h"
 #include "common/network/rpc/security_methods.h"
+#include "conclave/v1/errors.pb.h"
 
 namespace conclave::client {
 
@@ -265,6 +266,42 @@ void AdminClient::AlterGroupConfigs(v1::AlterConfigsRequest request,
 
 void AdminClient::InspectNode(v1::InspectNodeRequest request, Done<v1::InspectNodeResponse> done) {
   Call(admin_methods::kInspectNode, std::move(request), Repeatable::kYes, std::move(done));
+}
+
+template <class Request, class Response>
+void AdminClient::CallAnyBroker(const Method<Request, Response>& method, Request request,
+                                Done<Response> done) {
+  FindBrokers([this, method, request = std::move(request), done = std::move(done)](
+                  absl::StatusOr<v1::DescribeClusterResponse> cluster) mutable {
+    if (!cluster.ok()) return done(cluster.status());
+    request.set_cluster_id(cluster->cluster_id());
+    for (const v1::BrokerDescription& broker : cluster->brokers()) {
+      if (broker.state() != v1::BROKER_LIFECYCLE_ACTIVE) continue;
+      return CallMethod(transport_, broker.endpoint(), method, request,
+                        {.deadline = executor_.clock().Now() + timeout_,
+                         .node = NodeLabel(BrokerId(broker.broker_id()))},
+                        executor_, std::move(done));
+    }
+    done(MakeError(v1::NOT_READY,
+                   "the cluster has no active broker; see 'conclave cluster health'"));
+  });
+}
+
+void AdminClient::SetBucket(v1::SetBucketRequest request, Done<v1::SetBucketResponse> done) {
+  CallAnyBroker(admin_methods::kSetBucket, std::move(request), std::move(done));
+}
+
+void AdminClient::VerifyBucket(v1::VerifyBucketRequest request,
+                               Done<v1::VerifyBucketResponse> done) {
+  CallAnyBroker(admin_methods::kVerifyBucket, std::move(request), std::move(done));
+}
+
+void AdminClient::AlterBucket(v1::AlterBucketRequest request, Done<v1::AlterBucketResponse> done) {
+  Call(admin_methods::kAlterBucket, std::move(request), Repeatable::kYes, std::move(done));
+}
+
+void AdminClient::GetBucket(v1::GetBucketRequest request, Done<v1::GetBucketResponse> done) {
+  Call(admin_methods::kGetBucket, std::move(request), Repeatable::kYes, std::move(done));
 }
 
 void AdminClient::GetBalance(v1::GetBalanceRequest request, Done<v1::GetBalanceResponse> done) {

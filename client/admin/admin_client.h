@@ -19,6 +19,7 @@
 #include "common/network/transport/transport.h"
 #include "conclave/v1/admin.pb.h"
 #include "conclave/v1/balance.pb.h"
+#include "conclave/v1/bucket.pb.h"
 #include "conclave/v1/clients.pb.h"
 #include "conclave/v1/health.pb.h"
 #include "conclave/v1/security.pb.h"
@@ -91,6 +92,8 @@ class AdminClient {
   // Like DescribeCluster, but needs no permission. Only the ids, addresses and states are certain
   // to be set, and fenced brokers may be missing.
   void FindBrokers(Done<v1::DescribeClusterResponse> done);
+  template <class Request, class Response>
+  void CallAnyBroker(const Method<Request, Response>& method, Request request, Done<Response> done);
   // These two requests take one step each. Repeat them until the response has no `waiting_for`.
   void ChangeVoters(v1::ChangeVotersRequest request, Done<v1::ChangeVotersResponse> done);
   void TransferLeader(v1::TransferLeaderRequest request, Done<v1::TransferLeaderResponse> done);
@@ -118,6 +121,13 @@ class AdminClient {
   // have been removed (BROKER_ID_NOT_REGISTERED).
   void DecommissionBroker(v1::DecommissionBrokerRequest request,
                           Done<v1::DecommissionBrokerResponse> done);
+
+  // The bucket of the cluster; see bucket.proto. An active broker does the work of the first two,
+  // and the client does not repeat these requests.
+  void SetBucket(v1::SetBucketRequest request, Done<v1::SetBucketResponse> done);
+  void VerifyBucket(v1::VerifyBucketRequest request, Done<v1::VerifyBucketResponse> done);
+  void AlterBucket(v1::AlterBucketRequest request, Done<v1::AlterBucketResponse> done);
+  void GetBucket(v1::GetBucketRequest request, Done<v1::GetBucketResponse> done);
 
   // Users, ACLs and quotas; see security.proto and security_requests.h.
   void AlterUsers(v1::AlterUsersRequest request, Done<v1::AlterUsersResponse> done);

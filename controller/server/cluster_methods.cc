@@ -11,6 +11,7 @@
 #include "common/base/error/error.h"
 #include "common/network/rpc/admin_methods.h"
 #include "controller/balance/balance_status.h"
+#include "controller/bucket/bucket_status.h"
 #include "controller/core/health/health.h"
 #include "controller/core/health/quorum_health.h"
 #include "controller/core/health/stop_check.h"
@@ -40,7 +41,7 @@ void GetHealth(LeaderRole& leader, Duration silence, Responder<v1::GetHealthResp
              silence, brokers, leader.core().other_histories(), controllers});
         for (const auto& findings :
              {FindBalanceProblems(leader.balancer().status()), FindRackProblems(image),
-              FindSettingProblems(image),
+              FindSettingProblems(image), FindBucketProblems(image, brokers),
               FindSecurityProblems(image.security(), brokers, controllers),
               FindVersionProblems(
                   image, ListNodeVersions(image, leader.DescribeQuorum(), brokers, controllers))}) {

@@ -2,18 +2,27 @@
 
 #include <utility>
 
+#include "absl/status/status.h"
 #include "common/base/error/status_macros.h"
 #include "common/network/rpc/admin_methods.h"
 #include "common/network/rpc/controller_methods.h"
+#include "common/network/rpc/responder.h"
 #include "common/network/rpc/security_methods.h"
 #include "common/security/scram/scram_keys.h"
+#include "conclave/v1/bucket.pb.h"
 #include "controller/balance/decommissions.h"
+#include "controller/bucket/bucket_changes.h"
+#include "controller/bucket/bucket_status.h"
+#include "controller/core/base/change.h"
 #include "controller/core/base/deleted_topics.h"
+#include "controller/core/controller_core.h"
 #include "controller/core/health/describe.h"
+#include "controller/core/health/health.h"
 #include "controller/security/acl_changes.h"
 #include "controller/security/quota_changes.h"
 #include "controller/security/user_changes.h"
 #include "controller/server/method_registrar.h"
+#include "controller/server/survey.h"
 #include "controller/settings/cluster_changes.h"
 #include "controller/settings/group_changes.h"
 
@@ -156,6 +165,31 @@ void DecommissionBroker(LeaderRole& leader, const v1::DecommissionBrokerRequest&
   leader.balancer().Check(*goal, begin);
 }
 
+void GetBucket(LeaderRole& leader, const v1::GetBucketRequest&,
+               Responder<v1::GetBucketResponse> respond) {
+  AskBrokers(leader.core().committed(), leader.transport(), leader.executor(),
+             [&leader, respond](const BrokerAnswers& brokers) {
+               leader.ReleaseOnceConfirmed(
+                   [&leader, respond = respond, brokers](absl::Status current) mutable {
+                     if (!current.ok()) return respond(current);
+                     respond(DescribeBucket(leader.core().committed(), brokers));
+                   });
+             });
+}
+
+void AddBucketMethods(MethodRegistrar& methods, ControllerCore& core) {
+  methods.AddChange(controller_methods::kCommitTiers, [&core](const auto& request, Now now) {
+    return CommitTiers(core.speculative(), request, now);
+  });
+  methods.AddChange(controller_methods::kReportBucket, [&core](const auto& request, Now now) {
+    return ReportBucket(core.speculative(), core.reports(), request, now);
+  });
+  methods.AddChange(admin_methods::kAlterBucket, [&core](const auto& request, Now now) {
+    return AlterBucket(core.speculative(), request, now);
+  });
+  methods.Add(admin_methods::kGetBucket, MethodRegistrar::Callers::kSameHistory, &GetBucket);
+}
+
 void AddBalanceMethods(MethodRegistrar& methods, ControllerCore& core, Balancer& balancer) {
   using enum MethodRegistrar::Callers;
   methods.AddChange(admin_methods::kAlterBalance, [&core, &balancer](const auto& request, Now now) {
@@ -174,6 +208,7 @@ void AddMetadataMethods(MethodTable& table, LeaderRole& leader) {
   AddControllerMethods(methods, leader.core());
   AddSecurityMethods(methods, leader.core());
   AddSettingMethods(methods, leader.core());
+  AddBucketMethods(methods, leader.core());
   AddBalanceMethods(methods, leader.core(), leader.balancer());
 }
 

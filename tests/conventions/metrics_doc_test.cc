@@ -8,6 +8,7 @@
 
 #include "broker/kafka/connection/kafka_statistics.h"
 #include "broker/server/metrics/broker_metrics.h"
+#include "broker/server/metrics/bucket_metrics.h"
 #include "broker/server/metrics/directory_metrics.h"
 #include "broker/server/metrics/group_lag.h"
 #include "broker/server/metrics/partition_metrics.h"
@@ -42,10 +43,11 @@ TEST(MetricsDocTest, ListsEveryMetricOnce) {
   ASSERT_FALSE(text.str().empty());
   std::set<std::string> names;
   for (const auto metrics :
-       {NodeMetrics(), RequestMetrics(), broker::BrokerMetrics(), broker::DirectoryMetrics(),
-        broker::GroupMetrics(), broker::PartitionMetrics(), broker::TransactionMetrics(),
-        kafka::KafkaMetrics(), controller::ControllerMetrics(), ProcessMetrics(), TlsMetrics(),
-        security::SecurityMetrics(), tools::console::ConsoleMetrics::Definitions()}) {
+       {NodeMetrics(), RequestMetrics(), broker::BrokerMetrics(), broker::BucketMetrics(),
+        broker::DirectoryMetrics(), broker::GroupMetrics(), broker::PartitionMetrics(),
+        broker::TransactionMetrics(), kafka::KafkaMetrics(), controller::ControllerMetrics(),
+        ProcessMetrics(), TlsMetrics(), security::SecurityMetrics(),
+        tools::console::ConsoleMetrics::Definitions()}) {
     for (const Metric* metric : metrics) {
       EXPECT_TRUE(names.insert(metric->name).second) << metric->name << " is defined twice";
     }

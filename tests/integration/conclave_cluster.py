@@ -54,10 +54,10 @@ class Cluster:
     and removes the directory. The commands for a `secure` cluster log in as the user admin, unless
     they have --client-config. With `console=True`, the attribute `console` is the URL of the
     cluster's web console. With `shards=None`, the brokers choose the number of their shards and
-    are not restarted to configure it."""
+    are not restarted to configure it. `options` are further ones for 'cluster start'."""
 
     def __init__(self, controllers=3, brokers=3, secure=False, data_dirs=1, racks=0, console=False,
-                 shards=SHARDS):
+                 shards=SHARDS, options=()):
         self.dir = tempfile.mkdtemp(prefix="cluster.", dir=os.environ.get("TEST_TMPDIR"))
         self.host = new_host()
         self.description = self.json("cluster", "start", "--dir", self.dir, "--host", self.host,
@@ -65,7 +65,7 @@ class Cluster:
                                      *(["--data-dirs", data_dirs] if data_dirs > 1 else []),
                                      *(["--racks", racks] if racks else []),
                                      *(["--secure"] if secure else []),
-                                     *([] if console else ["--no-console"]))
+                                     *([] if console else ["--no-console"]), *options)
         self.console = self.description["console"]
         self.bootstrap = self.description["bootstrap"]
         self.cluster_id = self.description["cluster_id"]

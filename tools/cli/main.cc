@@ -86,6 +86,7 @@ int main(int argc, char** argv) {
   AddConfigCommands(root, globals, run);
   AddBrokerCommands(root, globals, run);
   AddBalanceCommands(root, globals, run);
+  AddBucketCommands(root, globals, run);
   AddQuorumCommands(root, globals, run);
   AddUserCommands(root, globals, run);
   AddAclCommands(root, globals, run);

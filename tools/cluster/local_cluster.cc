@@ -288,6 +288,7 @@ absl::Status LocalCluster::AddBroker(FileSystem& fs, const std::string& rack, Ra
   LocalNode node = ReadLocalNode(dir_, {.role = NodeRole::kBroker, .id = id});
   SetNewDataDirs(node, static_cast<int>(model->data_dirs.size()));
   node.rack = rack.empty() ? RackWithFewestBrokers() : rack;
+  node.bucket_allowed = model->bucket_allowed;
   node.has_tls = protection == Protection::kSecure;
   // As in Create(), the lock prevents that two commands choose the same ports.
   const ClusterRegistry registry(fs, ClusterRegistry::UserDirectory());

@@ -74,6 +74,7 @@ LocalNode ReadLocalNode(const std::string& cluster, const ClusterFileNode& in_fi
   node.is_insecure = settings->Boolean("security.insecure");
   if (node.role == NodeRole::kBroker) {
     node.rack = settings->Text("rack").value_or("");
+    node.bucket_allowed = settings->Text("bucket.allowed").value_or("");
     node.kafka = settings->EndpointOf("kafka.listener");
     node.kafka_advertised = settings->EndpointOf("kafka.advertised.listener");
   }
@@ -109,6 +110,8 @@ absl::Status WriteNodeConfiguration(FileSystem& fs, const LocalNode& node,
     absl::StrAppend(&text, "controllers = [\"", absl::StrJoin(controllers, "\", \""), "\"]\n");
   }
   if (!node.rack.empty()) absl::StrAppend(&text, "rack = \"", node.rack, "\"\n");
+  if (!node.bucket_allowed.empty())
+    absl::StrAppend(&text, "bucket.allowed = \"", node.bucket_allowed, "\"\n");
   if (node.kafka) {
     absl::StrAppend(&text, "kafka.listener = \"", ToString(*node.kafka),
                     "\"\nauto.create.topics.enable = true\n");

@@ -58,6 +58,8 @@ struct LocalNode {
   bool is_insecure = false;
   // The rack of a broker; empty if it has none.
   std::string rack;
+  // The value of a broker's setting bucket.allowed; empty if it is not set.
+  std::string bucket_allowed;
   // The process that was started last; it may have ended.
   ProcessId process;
   // True if a command has asked this process to stop.

@@ -10,6 +10,7 @@
 #include "common/base/error/error.h"
 #include "common/network/rpc/admin_methods.h"
 #include "common/network/rpc/fetch_payloads.h"
+#include "conclave/v1/fetch.pb.h"
 
 namespace conclave::kafka {
 namespace {
@@ -50,6 +51,8 @@ v1::OffsetSpec SpecOf(int64_t timestamp) {
   if (timestamp >= 0) return v1::OFFSET_SPEC_TIMESTAMP;
   if (timestamp == kLatestTimestamp) return v1::OFFSET_SPEC_LATEST;
   if (timestamp == kGreatestTimestamp) return v1::OFFSET_SPEC_MAX_TIMESTAMP;
+  if (timestamp == kEarliestLocalTimestamp) return v1::OFFSET_SPEC_EARLIEST_LOCAL;
+  if (timestamp == kLatestTieredTimestamp) return v1::OFFSET_SPEC_LATEST_TIERED;
   // For the values that have no answer, this checks the partition.
   return v1::OFFSET_SPEC_EARLIEST;
 }
@@ -91,9 +94,7 @@ ListOffsetsResponse::Partition ToListedOffset(const ListOffsetsRequest::Partitio
       version < kFirstListingWithOffsetNotAvailable) {
     partition.error_code = ErrorCode::kLeaderNotAvailable;
   }
-  if (partition.error_code != ErrorCode::kNone || asked.timestamp == kLatestTieredTimestamp) {
-    return partition;
-  }
+  if (partition.error_code != ErrorCode::kNone) return partition;
   partition.offset = result.offset();
   partition.timestamp = result.timestamp_ms();
   if (result.has_offset_leader_epoch()) partition.leader_epoch = result.offset_leader_epoch();

@@ -115,7 +115,8 @@ absl::Status LogTruncation::ReplayProducers() {
   return absl::OkStatus();
 }
 
-absl::Status LogTruncation::ResetTo(Offset offset, ProducerState::Producers producers) {
+absl::Status LogTruncation::ResetTo(Offset offset, ProducerState::Producers producers,
+                                    std::optional<LeaderEpoch> epoch_before) {
   LOG(INFO) << log_.directory << ": deletes all records in [" << log_.log_start() << ", "
             << log_.log_end() << "); the log now starts at offset " << offset;
   // The stored recovery point of the log may be beyond the new log end. Also, the next step removes
@@ -143,7 +144,7 @@ absl::Status LogTruncation::ResetTo(Offset offset, ProducerState::Producers prod
   log_.segments.clear();
   log_.segments.push_back(*std::move(segment));
   log_.start = log_.first_batch = offset;
-  return log_.derived->Reset(offset, producers);
+  return log_.derived->Reset(offset, producers, epoch_before);
 }
 
 void LogTruncation::ApplyTo(LogFiles& log, LogDurability& durability) {

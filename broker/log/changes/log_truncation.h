@@ -26,7 +26,8 @@ class LogTruncation {
 
   // See PartitionLog::BeginTruncation() and BeginReset(). Both block on disk I/O.
   absl::Status TruncateTo(Offset offset);
-  absl::Status ResetTo(Offset offset, ProducerState::Producers producers);
+  absl::Status ResetTo(Offset offset, ProducerState::Producers producers,
+                       std::optional<LeaderEpoch> epoch_before = std::nullopt);
 
   // Applies the completed steps to `log` and `durability`. Call it after an error, too.
   void ApplyTo(LogFiles& log, LogDurability& durability);

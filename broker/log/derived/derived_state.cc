@@ -203,8 +203,10 @@ void DerivedState::Forget(Offset start, const ProducerState::Producers& producer
   epochs_noted_ = producers_noted_ = start;
 }
 
-absl::Status DerivedState::Reset(Offset start, const ProducerState::Producers& producers) {
+absl::Status DerivedState::Reset(Offset start, const ProducerState::Producers& producers,
+                                 std::optional<LeaderEpoch> epoch_before) {
   Forget(start, producers);
+  if (epoch_before && start > Offset(0)) epochs_.AddBatch(*epoch_before, start - 1);
   RETURN_IF_ERROR(StoreEpochs(start));
   return StoreProducers(start);
 }

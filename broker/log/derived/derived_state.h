@@ -2,6 +2,7 @@
 #define CONCLAVE_BROKER_LOG_DERIVED_DERIVED_STATE_H_
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -48,7 +49,8 @@ class DerivedState {
   void TrimTo(Offset start);
   // Resets the state and its files for an empty log that starts at `start`. `producers` is the
   // state of producers whose batches are no longer in the log.
-  absl::Status Reset(Offset start, const ProducerState::Producers& producers);
+  absl::Status Reset(Offset start, const ProducerState::Producers& producers,
+                     std::optional<LeaderEpoch> epoch_before = std::nullopt);
   // Resets the state in memory like Reset(), but leaves the files unchanged.
   void Forget(Offset start, const ProducerState::Producers& producers);
   // Starts to rebuild the producers. Call AddBatch() for every batch from the log start on, and

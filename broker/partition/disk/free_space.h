@@ -50,6 +50,9 @@ class FreeSpace {
   // Like Check(), for a replica that a reassignment is adding to this broker. Its limit is higher,
   // so that copying it cannot use up the space of the replicas that are already here.
   const absl::Status& CheckForNewReplica() const { return status_for_new_replica_; }
+  // Returns true if replicas should give up uploaded records. This begins before the disk refuses
+  // anything, even new replicas.
+  bool WantsUploadedSpace() const { return free_bytes_ / 2 < reserved_bytes(); }
   // Returns false if compaction must stop writing; Check() then returns the reason. Compaction may
   // use most of the reserve, because it frees space when it finishes a segment.
   bool HasRoomForCompaction() const { return status_.ok() || free_bytes_ >= min_bytes_ / 8; }

@@ -169,6 +169,7 @@ void Compactor::Plan(Job& job, Replica& replica) {
   replication::LeaderReplica* leader = replica.leader();
   const Offset stable = replica.last_stable_offset();
   Offset tombstone_limit = leader != nullptr ? leader->TombstoneLimit() : committed;
+  tombstone_limit = std::min(tombstone_limit, replica.tier().TombstoneLimit());
   // After a restart, a stored open transaction would never meet its removed marker.
   if (!log.transactions().empty())
     tombstone_limit = std::min(tombstone_limit, log.producers_stored_through());

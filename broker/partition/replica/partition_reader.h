@@ -6,6 +6,8 @@
 
 #include "absl/status/statusor.h"
 #include "broker/log/partition_log.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/partition_tier.h"
 
 namespace conclave::broker {
 
@@ -15,11 +17,12 @@ namespace conclave::broker {
 // Get it from Replica::reader(), and do not keep it beyond the present task.
 class PartitionReader {
  public:
-  explicit PartitionReader(const log::PartitionLog& log) : log_(log) {}
+  PartitionReader(const log::PartitionLog& log, const PartitionTier& tier)
+      : log_(log), tier_(tier) {}
 
-  // The first offset that clients can read, and the first one on this broker's disk. They are
-  // equal, because all records are local. Use the one that you mean.
-  Offset start() const { return log_.log_start(); }
+  // The first offset that clients can read, and the first one on this broker's disk. The records
+  // between them are only in the bucket; the methods below do not read these.
+  Offset start() const { return tier_.VisibleStart(log_.log_start()); }
   Offset local_start() const { return log_.log_start(); }
   // The base offset of the batch that contains local_start().
   Offset first_local_batch() const { return log_.first_batch(); }
@@ -52,6 +55,7 @@ class PartitionReader {
 
  private:
   const log::PartitionLog& log_;
+  const PartitionTier& tier_;
 };
 
 }  // namespace conclave::broker

@@ -24,8 +24,12 @@ class PendingTruncation {
   static PendingTruncation Cut(Offset end, std::optional<Offset> set_aside_from) {
     return PendingTruncation(end, set_aside_from, std::nullopt);
   }
-  static PendingTruncation Reset(Offset start, log::ProducerState::Producers producers) {
-    return PendingTruncation(start, std::nullopt, std::move(producers));
+  static PendingTruncation Reset(Offset start, log::ProducerState::Producers producers,
+                                 std::optional<LeaderEpoch> epoch_before = std::nullopt,
+                                 std::optional<Offset> set_aside_from = std::nullopt) {
+    PendingTruncation reset(start, set_aside_from, std::move(producers));
+    reset.epoch_before_ = epoch_before;
+    return reset;
   }
 
   // True between BeginStep() and FinishStep().
@@ -36,7 +40,8 @@ class PendingTruncation {
     is_running_ = true;
     if (set_aside_from_)
       return set_aside.BeginCopy(id, log, std::max(*set_aside_from_, log.log_start()));
-    return producers_ ? log.BeginReset(end_, *producers_) : log.BeginTruncation(end_);
+    return producers_ ? log.BeginReset(end_, *producers_, epoch_before_)
+                      : log.BeginTruncation(end_);
   }
 
   // Returns true if the truncation has ended with this result, and false if another step follows.
@@ -56,6 +61,7 @@ class PendingTruncation {
   std::optional<Offset> set_aside_from_;
   // Set for a reset.
   std::optional<log::ProducerState::Producers> producers_;
+  std::optional<LeaderEpoch> epoch_before_;
   bool is_running_ = false;
 };
 

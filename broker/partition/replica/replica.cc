@@ -11,6 +11,7 @@
 #include "common/base/error/status_macros.h"
 #include "common/data/metadata/topic_name.h"
 #include "common/data/record/batch_check.h"
+#include "glog/logging.h"
 
 namespace conclave::broker {
 namespace {
@@ -78,11 +79,54 @@ void Replica::SetConfig(const TopicConfig& config) {
   if (config.compaction && config.compaction->max_lag) {
     segment_age = std::min(segment_age, *config.compaction->max_lag);
   }
-  log_->SetConfig({.segment_bytes = config.segment_bytes,
-                   .segment_age = segment_age,
-                   .index_interval_bytes = config.index_interval_bytes,
-                   .retention_age = config.retention_age,
-                   .retention_bytes = config.retention_bytes});
+  const bool is_local = tier_.LimitsDeletion();
+  log_->SetConfig(
+      {.segment_bytes = config.segment_bytes,
+       .segment_age = segment_age,
+       .index_interval_bytes = config.index_interval_bytes,
+       .retention_age = is_local ? config.local_retention_age : config.retention_age,
+       .retention_bytes = is_local ? config.local_retention_bytes : config.retention_bytes});
+}
+
+// --- The tier
+
+void Replica::SetTier(PartitionTier tier) {
+  tier_ = std::move(tier);
+  FollowTierStart();
+}
+
+bool Replica::ContinuesTier() const {
+  return tier_.IsContinuedBy(log_->log_end(), reader().EpochOf(tier_.end() - 1));
+}
+
+void Replica::ResetForTier(Offset offset, std::optional<LeaderEpoch> epoch_before,
+                           Offset set_aside_from) {
+  CHECK(leader_ == nullptr && follower_ == nullptr && !is_truncating()) << name_;
+  LOG(WARNING) << name_ << ": the log ends at offset " << log_->log_end()
+               << " and does not continue the records in the bucket, which end at offset "
+               << tier_.end() << ". The broker starts a new log at offset " << offset;
+  const Offset first = std::max(set_aside_from, log_->log_start());
+  damage_.reset();
+  sync_schedule_.Truncated();
+  truncation_ = PendingTruncation::Reset(
+      offset, {}, epoch_before, first < log_->log_end() ? std::optional(first) : std::nullopt);
+  resets_for_tier_ = true;
+}
+
+void Replica::FollowTierStart() {
+  if (leader_ == nullptr || tier_.is_outdated) return;
+  Offset start = std::min(tier_.start(), high_watermark());
+  if (!tier_.LimitsDeletion()) start = std::max(start, requested_start_);
+  if (start > log_->log_start()) RemoveBefore(start);
+}
+
+void Replica::FreeUploadedSpace() {
+  constexpr uint64_t kMinBytesToRoll = uint64_t{1} << 20;
+  if (!tier_.LimitsDeletion() || is_truncating()) return;
+  const Offset end = log_->EndOfOldestSegment();
+  if (end <= std::min(tier_.UploadedEnd(), high_watermark())) return RemoveBefore(end);
+  // A segment that keeps growing would never be uploaded as a whole.
+  if (log_->segment_count() == 1 && log_->size_bytes() >= kMinBytesToRoll) log_->Roll();
 }
 
 replication::FlushPolicy Replica::WantedFlushPolicy() const {
@@ -142,7 +186,7 @@ void Replica::EndRole() {
     leader_.reset();
     LOG(INFO) << name_ << ": this broker is not the leader any more";
   }
-  wanted_log_start_ = Offset();
+  wanted_log_start_ = requested_start_ = Offset();
   if (follower_ != nullptr) {
     if (truncation_ && !truncation_->is_running()) truncation_.reset();
     FailWaitingAppends(MakeError(v1::NOT_LEADER_OR_FOLLOWER, name_ + " has another leader now"));
@@ -272,11 +316,19 @@ void Replica::ConfirmLeadership(Callback done) {
 RemovalId Replica::RemoveRecords(Offset before, Callback done) {
   CHECK(leader_ != nullptr);
   CHECK_LE(before, high_watermark());
-  RemoveBefore(before);
+  if (tier_.LimitsDeletion()) {
+    requested_start_ = std::max(requested_start_, before);
+  } else {
+    RemoveBefore(before);
+  }
   return callbacks_.AddRemoval(before, std::move(done));
 }
 
 void Replica::ApplyRetention() {
+  if (tier_.LimitsDeletion()) {
+    const Offset uploaded = std::min(tier_.UploadedEnd(), high_watermark());
+    return RemoveBefore(log_->RetentionStart(clock_.WallNow(), uploaded));
+  }
   CHECK(leader_ != nullptr);
   // An open transaction may have filled the disks, so that its marker cannot be replicated.
   // Retention must not wait for it then.
@@ -371,8 +423,10 @@ void Replica::FileChangeFinished(log::FileChange::Kind kind, const char* what,
 }
 
 void Replica::TruncationStepFinished(const absl::Status& result) {
-  if (!truncation_->FinishStep(result) && follower_ != nullptr) return;
+  if (!truncation_->FinishStep(result) && (follower_ != nullptr || resets_for_tier_)) return;
   truncation_.reset();
+  // Only committed records are uploaded.
+  if (std::exchange(resets_for_tier_, false) && result.ok()) high_watermark_ = log_->log_end();
   // A damaged log is replaced as a whole.
   NoteDamage(result);
   high_watermark_ = std::min(high_watermark_, log_->log_end());
@@ -491,14 +545,17 @@ void Replica::BeginTruncation(Offset end) {
       PendingTruncation::Cut(end, may_be_acknowledged ? std::optional(first) : std::nullopt);
 }
 
-void Replica::BeginReset(Offset offset, const v1::RememberedProducers& producers) {
+void Replica::BeginReset(Offset offset, const v1::RememberedProducers& producers,
+                         std::optional<LeaderEpoch> epoch_before) {
   LOG(WARNING)
       << name_ << ": deletes its log, which ends at offset " << log_->log_end()
       << ", and copies the leader's log, which starts at offset " << offset
-      << ". Retention or compaction has removed records there that this replica has missed";
+      << (tier_.HasRecords()
+              ? ". The bucket has the earlier records"
+              : ". Retention or compaction has removed records there that this replica has missed");
   damage_.reset();
   sync_schedule_.Truncated();
-  truncation_ = PendingTruncation::Reset(offset, ProducersFromProto(producers));
+  truncation_ = PendingTruncation::Reset(offset, ProducersFromProto(producers), epoch_before);
 }
 
 void Replica::RemoveBefore(Offset offset) {

@@ -31,10 +31,13 @@
 #include "broker/partition/replica/waiting_appends.h"
 #include "broker/replication/follower_replica.h"
 #include "broker/replication/leader_replica.h"
+#include "common/base/buffer/buffer.h"
 #include "common/base/clock/clock.h"
 #include "common/base/types/ids.h"
 #include "common/data/config/topic_config.h"
 #include "common/data/metadata/partition.h"
+#include "common/data/metadata/partition_tier.h"
+#include "conclave/v1/replication.pb.h"
 
 namespace conclave::broker {
 
@@ -117,7 +120,7 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
 
   // --- Reading ---
 
-  PartitionReader reader() const { return PartitionReader(*log_); }
+  PartitionReader reader() const { return PartitionReader(*log_, tier_); }
 
   // Like PartitionLog::FinishRead(), and remembers damage that `result` reports. BatchSource and
   // FileRead call this.
@@ -177,6 +180,28 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   void SetLagTimeMax(Duration time);
   const TopicConfig& config() const { return config_; }
 
+  // --- The tier (docs/decisions/0080-tiers-in-the-broker.md) ---
+
+  // Call SetConfig() after this.
+  void SetTier(PartitionTier tier);
+  const PartitionTier& tier() const { return tier_; }
+  // Returns false if the log lacks records of the tier, or has other ones. It must not lead then.
+  bool ContinuesTier() const;
+  // Begins to replace the log by an empty one at `offset`, because it does not continue the tier.
+  // It first sets the records from `set_aside_from` on aside. The replica must have no role.
+  void ResetForTier(Offset offset, std::optional<LeaderEpoch> epoch_before, Offset set_aside_from);
+  // Appends batches of a backup, like a follower; see PrepareFollowerAppend(). The replica must
+  // have no role.
+  absl::Status AppendFromTier(const Buffer& batches) { return Append(batches); }
+  // The greatest offset that RemoveRecords() has got in this leader epoch.
+  Offset requested_start() const { return requested_start_; }
+  // Returns true if records are about to leave the disk.
+  bool IsLogStartMoving() const { return wanted_log_start_ > log_->log_start(); }
+  // Lets a leader delete the records that the tier has given up. Its followers then do so, too.
+  void FollowTierStart();
+  // Gives up the oldest segment if it is uploaded, because the disk is short of space.
+  void FreeUploadedSpace();
+
   // --- Requests to the leader ---
   //
   // The callbacks run in ProcessPending(), once each, unless they are cancelled.
@@ -214,7 +239,8 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   void CancelWait(RemovalId removal) { callbacks_.Cancel(removal); }
 
   // Begins to delete committed records that the topic's retention settings do not keep. Only a
-  // leader calls this; followers delete what their leader has deleted.
+  // leader calls this; followers delete what their leader has deleted. If the tier limits
+  // deletions, each replica calls it instead, and deletes only uploaded records from its own disk.
   void ApplyRetention();
 
   // --- Records from the leader ---
@@ -276,10 +302,13 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   replication::EpochEnd EndOfEpoch(LeaderEpoch epoch) const override;
   replication::LogPosition position() const override;
   LeaderEpoch last_epoch() const override { return log_->last_epoch(); }
-  Offset log_start() const override { return log_->log_start(); }
+  Offset log_start() const override { return reader().start(); }
+  Offset local_start() const override { return log_->log_start(); }
+  Offset uploaded_end() const override { return tier_.UploadedEnd(); }
   Offset first_batch() const override { return log_->first_batch(); }
   void BeginTruncation(Offset end) override;
-  void BeginReset(Offset offset, const v1::RememberedProducers& producers) override;
+  void BeginReset(Offset offset, const v1::RememberedProducers& producers,
+                  std::optional<LeaderEpoch> epoch_before) override;
   void RemoveBefore(Offset offset) override;
   absl::Status ExpectRemovedTombstones(Offset offset) override {
     return log_->ExpectRemovedTombstones(offset);
@@ -323,6 +352,7 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   Options options_;
   const Clock& clock_;
   TopicConfig config_;
+  PartitionTier tier_;
 
   // Mutable, because reads are const but can find damage.
   mutable std::optional<log::LogDamage> damage_;
@@ -345,8 +375,11 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   bool is_segment_sync_requested_ = false;
   // The log start that the leader has reported, or that a deletion of records has requested.
   Offset wanted_log_start_;
+  Offset requested_start_;
 
   std::optional<PendingTruncation> truncation_;
+  // True if ResetForTier() has begun `truncation_`.
+  bool resets_for_tier_ = false;
   WaitingAppends waiting_appends_;
   // The time with which the next append was prepared. The log decides by it when to start a
   // segment.

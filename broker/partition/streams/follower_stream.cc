@@ -220,6 +220,9 @@ void FollowerStream::Answer(const PartitionId& id, const v1::FollowerPosition& p
     SetRemovedOffsets(replica, partition);
     *partition.mutable_producers() =
         ProducersToProto(replica.log().producers().Below(begin->offset));
+    // If the follower becomes the leader, it compares the other logs by this epoch.
+    const auto epoch = replica.reader().EpochOf(begin->offset - 1);
+    if (epoch && replica.tier().HasRecords()) partition.set_epoch_before_begin(epoch->value());
   } else {
     *partition.mutable_error() = ErrorFromStatus(std::get<absl::Status>(answer));
   }

@@ -267,8 +267,10 @@ class ReplicationReceiver::LeaderStream : private Stream::Handler {
                                       Offset(partition.divergence().end_offset())};
       Continue(*replica, follower->OnDivergence(session, epoch, end));
     } else if (partition.has_begin_at()) {
-      const FollowerReplica::BeginAt begin{Offset(partition.begin_at()), log_start,
-                                           tombstones_removed_below};
+      FollowerReplica::BeginAt begin{Offset(partition.begin_at()), log_start,
+                                     tombstones_removed_below};
+      if (partition.has_epoch_before_begin())
+        begin.epoch_before = LeaderEpoch(partition.epoch_before_begin());
       Continue(*replica, follower->OnBeginAt(session, epoch, begin, partition.producers()));
     } else {
       if (!batches.empty() && replica->IsCatchingUp()) owner_.options_.pace.Received(Now());

@@ -10,11 +10,14 @@
 #include "broker/partition/reads/read_scheduler.h"
 #include "broker/partition/replica/partition_states.h"
 #include "broker/partition/replica/replica.h"
+#include "broker/server/bucket/bucket_service.h"
 #include "broker/server/fetch/fetch_mode.h"
 #include "broker/server/services/partition_lookup.h"
 #include "common/base/executor/executor.h"
 
 namespace conclave::broker {
+
+class BucketService;
 
 // The replica that serves a fetch on this broker.
 struct FetchSource {
@@ -40,6 +43,9 @@ struct FetchContext {
   std::function<void(const FetchMode&, size_t bytes)> count_sent = [](const FetchMode&, size_t) {};
   // False for the web console, whose reads must not change the traffic that it shows.
   bool counts_as_consumed = true;
+  // Serves the records that are only in the bucket, and the id of that bucket.
+  BucketService* bucket = nullptr;
+  std::function<uint64_t()> bucket_id = nullptr;
 
   // Calls `find_leader` for a part of a request, such as a v1::FetchPartition.
   template <class Asked>

@@ -4,10 +4,13 @@
 #include <set>
 #include <utility>
 
+#include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
+#include "broker/log/log_reader.h"
 #include "broker/server/services/request_limits.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::broker {
 
@@ -89,6 +92,9 @@ void FetchCursor::DiscardCollected() {
   collected_.next_offset = position_;
   is_full_ = false;
   file_read_.reset();
+  tier_read_.reset();
+  late_read_.reset();
+  is_cached_ = false;
 }
 
 void FetchCursor::Rewind() {
@@ -136,7 +142,8 @@ const Replica* FetchCursor::CheckPartition() {
 }
 
 bool FetchCursor::ShouldRead(const Replica& replica) const {
-  return file_read_ == nullptr && room() > 0 && collected_.next_offset < LimitIn(replica);
+  return file_read_ == nullptr && tier_read_ == nullptr && room() > 0 &&
+         collected_.next_offset < LimitIn(replica);
 }
 
 log::AbortedTransactions FetchCursor::AbortedIn(const Replica& replica, Offset& limit) const {
@@ -147,6 +154,8 @@ log::AbortedTransactions FetchCursor::AbortedIn(const Replica& replica, Offset& 
 bool FetchCursor::ReadFromMemory(size_t max_bytes) {
   const Replica* replica = CheckPartition();
   if (replica == nullptr || !ShouldRead(*replica) || max_bytes == 0) return true;
+  if (!FinishLateRead(*replica)) return true;
+  if (IsInTier(*replica)) return false;
   max_bytes = std::min(max_bytes, room());
   const Offset from = collected_.next_offset;
   const Offset limit = LimitIn(*replica);
@@ -164,10 +173,11 @@ bool FetchCursor::ReadFromMemory(size_t max_bytes) {
 
 void FetchCursor::StartFileRead(const ReadClient& client, size_t max_bytes) {
   const Replica* replica = CheckPartition();
-  if (replica == nullptr || !ShouldRead(*replica)) return;
+  if (replica == nullptr || !ShouldRead(*replica) || !FinishLateRead(*replica)) return;
   max_bytes = std::min(max_bytes, room());
   file_read_bytes_ = max_bytes;
   file_read_limit_ = LimitIn(*replica);
+  if (IsInTier(*replica)) return StartTierRead(client, *replica, max_bytes);
   Offset end = file_read_limit_;
   log::AbortedTransactions aborted = AbortedIn(*replica, end);
   auto reader = replica->reader().BeginRead(collected_.next_offset, max_bytes, end);
@@ -182,10 +192,46 @@ void FetchCursor::StartFileRead(const ReadClient& client, size_t max_bytes) {
       [this] { owner_.OnFileRead(); });
 }
 
+void FetchCursor::StartTierRead(const ReadClient& client, const Replica& replica,
+                                size_t max_bytes) {
+  const Offset from = collected_.next_offset;
+  tier_read_ = std::make_unique<TierFetch>(
+      context_, client, replica, from, max_bytes,
+      std::exchange(is_cached_, false) ? std::nullopt : std::optional(TierFetch::kPatience),
+      [mode = mode_, name = replica.name(), from, max_bytes](
+          log::LogRead read, const log::AbortedTransactions& aborted) {
+        return ForClient(mode, name, std::move(read),
+                         mode.read_committed ? aborted : log::AbortedTransactions(), from,
+                         max_bytes);
+      },
+      [this] { tier_read_ != nullptr ? owner_.OnFileRead() : owner_.OnChanged(*this); });
+}
+
+bool FetchCursor::FinishLateRead(const Replica& replica) {
+  if (late_read_ == nullptr) return true;
+  if (!late_read_->is_done()) return false;
+  const absl::Status result = std::exchange(late_read_, nullptr)->Take().status();
+  is_cached_ = result.ok();
+  if (!result.ok()) Add(result, LimitIn(replica));
+  return result.ok();
+}
+
+bool FetchCursor::IsFileReadDone() const {
+  if (tier_read_ != nullptr) return tier_read_->is_done() || tier_read_->is_late();
+  return file_read_ != nullptr && file_read_->is_done();
+}
+
+std::optional<absl::StatusOr<PartitionRead>> FetchCursor::TakeRead(const Replica& replica) {
+  if (file_read_ != nullptr) return std::exchange(file_read_, nullptr)->Take(replica);
+  if (!tier_read_->is_late()) return std::optional(std::exchange(tier_read_, nullptr)->Take());
+  late_read_ = std::move(tier_read_);
+  return std::nullopt;
+}
+
 bool FetchCursor::FinishFileRead(size_t room) {
   const Replica* replica = CheckPartition();
-  if (file_read_ == nullptr) return false;
-  auto read = std::exchange(file_read_, nullptr)->Take(*replica);
+  if (file_read_ == nullptr && tier_read_ == nullptr) return false;
+  auto read = TakeRead(*replica);
   if (!read) return false;
   // Only a single batch may exceed the limit of the response.
   const size_t bytes = read->ok() ? (*read)->bytes : 0;

@@ -11,11 +11,13 @@
 #include "absl/status/statusor.h"
 #include "broker/log/derived/aborted_transactions.h"
 #include "broker/partition/reads/file_read.h"
+#include "broker/partition/reads/read_scheduler.h"
 #include "broker/partition/replica/replica.h"
 #include "broker/partition/replica/replica_watchers.h"
 #include "broker/server/fetch/fetch_context.h"
 #include "broker/server/fetch/fetch_mode.h"
 #include "broker/server/fetch/partition_read.h"
+#include "broker/server/fetch/tier_fetch.h"
 #include "common/network/rpc/fetch_payloads.h"
 #include "conclave/v1/fetch.pb.h"
 
@@ -71,11 +73,14 @@ class FetchCursor : private ReplicaWatcher {
   // false if a worker must do the read, because the records are not in memory or are slow to
   // decode.
   bool ReadFromMemory(size_t max_bytes);
-  // Starts to read up to `max_bytes` from the files, unless there is an error or nothing to read.
+  // Starts to read up to `max_bytes` from the files or the bucket, unless there is an error or
+  // nothing to read.
   void StartFileRead(const ReadClient& client, size_t max_bytes);
   // The `max_bytes` of the read that has been started; 0 if there is none.
-  size_t bytes_being_read() const { return file_read_ == nullptr ? 0 : file_read_bytes_; }
-  bool IsFileReadDone() const { return file_read_ != nullptr && file_read_->is_done(); }
+  size_t bytes_being_read() const {
+    return file_read_ == nullptr && tier_read_ == nullptr ? 0 : file_read_bytes_;
+  }
+  bool IsFileReadDone() const;
   // Adds the result of the read if the response still has `room` for it. A single oversized batch
   // is accepted unless `room` is 0. Returns false if it has discarded the result, for lack of room
   // or because the log has changed meanwhile.
@@ -101,6 +106,15 @@ class FetchCursor : private ReplicaWatcher {
   bool ShouldRead(const Replica& replica) const;
   // Returns the aborted transactions of the next read. May lower its `limit`.
   log::AbortedTransactions AbortedIn(const Replica& replica, Offset& limit) const;
+  // Returns true if the next records are only in the bucket.
+  bool IsInTier(const Replica& replica) const {
+    return collected_.next_offset < replica.reader().local_start();
+  }
+  void StartTierRead(const ReadClient& client, const Replica& replica, size_t max_bytes);
+  // Removes a late read that is done, and adds its error. Returns true if another read may start.
+  bool FinishLateRead(const Replica& replica);
+  // Returns the result of the finished read; nullopt if it must be discarded.
+  std::optional<absl::StatusOr<PartitionRead>> TakeRead(const Replica& replica);
   void Add(absl::StatusOr<PartitionRead> read, Offset limit);
   void DiscardCollected();
 
@@ -119,6 +133,11 @@ class FetchCursor : private ReplicaWatcher {
   bool is_full_ = false;
   bool has_skipped_ = false;
   std::unique_ptr<FileRead<PartitionRead>> file_read_;
+  // The fetch waits for `tier_read_` as for a file. It does not wait for `late_read_`.
+  std::unique_ptr<TierFetch> tier_read_;
+  std::unique_ptr<TierFetch> late_read_;
+  // True if a late read has brought the next records into the broker's cache.
+  bool is_cached_ = false;
   size_t file_read_bytes_ = 0;
   Offset file_read_limit_;
 

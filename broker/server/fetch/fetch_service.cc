@@ -17,9 +17,10 @@ namespace conclave::broker {
 
 using fetch_methods::FetchResponse;
 
-FetchService::FetchService(ReplicaSet& replicas, Executor& executor,
+FetchService::FetchService(ReplicaSet& replicas, BucketService& bucket, Executor& executor,
                            std::shared_ptr<ReadBudget> budget, size_t shards)
     : replicas_(replicas),
+      bucket_(bucket),
       executor_(executor),
       budget_(std::move(budget)),
       selector_(replicas),
@@ -43,7 +44,9 @@ FetchContext FetchService::ContextOf(const RequestContext& caller) {
                 return selector_.Select(asked, mode, listener, *guard);
               },
           .count_sent = std::bind_front(&ReplicaSelector::CountSent, &selector_),
-          .counts_as_consumed = caller.client_id != security::kConsoleClientId};
+          .counts_as_consumed = caller.client_id != security::kConsoleClientId,
+          .bucket = &bucket_,
+          .bucket_id = [this] { return replicas_.image().bucket().record().id(); }};
 }
 
 template <class Request, class... Arguments>

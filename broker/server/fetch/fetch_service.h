@@ -9,6 +9,7 @@
 
 #include "broker/partition/reads/read_budget.h"
 #include "broker/partition/replica_set.h"
+#include "broker/server/bucket/bucket_service.h"
 #include "broker/server/fetch/fetch_context.h"
 #include "broker/server/fetch/fetch_session.h"
 #include "broker/server/fetch/fetch_stream.h"
@@ -30,8 +31,8 @@ class FetchService {
  public:
   // `shards` is the number of the broker's shards. The service gets an equal share of the broker's
   // memory for sessions.
-  FetchService(ReplicaSet& replicas, Executor& executor, std::shared_ptr<ReadBudget> budget,
-               size_t shards);
+  FetchService(ReplicaSet& replicas, BucketService& bucket, Executor& executor,
+               std::shared_ptr<ReadBudget> budget, size_t shards);
 
   void AddMethods(MethodTable& table);
   const ReplicaSelector& selector() const { return selector_; }
@@ -58,6 +59,7 @@ class FetchService {
       const FetchContext& context, const v1::OffsetsForLeaderEpochRequest& request);
 
   ReplicaSet& replicas_;
+  BucketService& bucket_;
   Executor& executor_;
   const std::shared_ptr<ReadBudget> budget_;
   ReplicaSelector selector_;

@@ -4,9 +4,11 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "broker/partition/replica/partition_reader.h"
+#include "broker/replication/types.h"
+#include "broker/server/bucket/tier_reads.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
-#include "common/data/record/batch_header.h"
 
 namespace conclave::broker {
 
@@ -15,13 +17,7 @@ namespace {
 // Returns the start of the reader's first batch, with its timestamp.
 absl::StatusOr<std::optional<log::TimestampedOffset>> FindFirstBatch(log::LogReader& files) {
   ASSIGN_OR_RETURN(const log::LogRead read, files.Read(/*max_bytes=*/1));
-  const auto header = ParseBatchHeader(read.batches, 0);
-  if (!header) return std::nullopt;
-  // A batch that compaction has emptied keeps only its greatest timestamp.
-  const bool has_first = header->count > 0 && !header->is_log_append_time();
-  return log::TimestampedOffset{header->base_offset,
-                                has_first ? header->base_timestamp_ms : header->max_timestamp_ms,
-                                header->leader_epoch};
+  return StartOfFirstBatch(read.batches);
 }
 
 }  // namespace
@@ -47,7 +43,8 @@ void OffsetListing::Advance() {
     result.set_offset(-1);
     result.set_timestamp_ms(-1);
     const absl::Status status = LookUp(asked, result);
-    if (search_ != nullptr) return;
+    if (IsWaiting()) return;
+    tier_search_.reset();
     if (!status.ok()) *result.mutable_error() = ErrorFromStatus(status);
     *response_.add_partitions() = std::move(result);
   }
@@ -76,11 +73,20 @@ absl::Status OffsetListing::LookUp(const v1::ListOffsetsPartition& asked,
     for (const Offset marker : replica.reader().RecentMarkers(leader.high_watermark()))
       result.add_markers(marker.value());
   }
-  if (asked.spec() == v1::OFFSET_SPEC_EARLIEST) {
-    const Offset start = replica.reader().start();
+  if (asked.spec() == v1::OFFSET_SPEC_LATEST_TIERED) {
+    if (!replica.tier().HasRecords()) return absl::OkStatus();
+    result.set_offset(replica.tier().end().value() - 1);
+    result.set_offset_leader_epoch(replica.tier().pointer.end_epoch());
+    return absl::OkStatus();
+  }
+  if (asked.spec() == v1::OFFSET_SPEC_EARLIEST || asked.spec() == v1::OFFSET_SPEC_EARLIEST_LOCAL) {
+    const PartitionReader log = replica.reader();
+    const Offset start = asked.spec() == v1::OFFSET_SPEC_EARLIEST ? log.start() : log.local_start();
     result.set_offset(start.value());
-    result.set_offset_leader_epoch(
-        replica.reader().EpochOf(start).value_or(leader.leader_epoch()).value());
+    // The disk does not know the epochs of records that are only in the bucket.
+    const LeaderEpoch otherwise =
+        start < log.local_start() ? replication::kNoEpoch : leader.leader_epoch();
+    result.set_offset_leader_epoch(log.EpochOf(start).value_or(otherwise).value());
     return absl::OkStatus();
   }
   if (!leader.IsHighWatermarkCurrent()) {
@@ -108,9 +114,14 @@ absl::Status OffsetListing::SearchFiles(const Replica& replica,
                                         const v1::ListOffsetsPartition& asked,
                                         std::unique_ptr<Search> finished,
                                         v1::ListOffsetsResult& result) {
-  auto taken = finished == nullptr ? std::nullopt : finished->Take(replica);
-  if (!taken) return StartSearch(replica, asked);
-  ASSIGN_OR_RETURN(const auto found, *std::move(taken));
+  ASSIGN_OR_RETURN(auto found, FindInTier(replica, asked));
+  if (IsWaiting()) return absl::OkStatus();
+  if (!found || asked.spec() == v1::OFFSET_SPEC_MAX_TIMESTAMP) {
+    auto taken = finished == nullptr ? std::nullopt : finished->Take(replica);
+    if (!taken) return StartSearch(replica, asked);
+    ASSIGN_OR_RETURN(const auto local, *std::move(taken));
+    if (local && (!found || local->timestamp_ms > found->timestamp_ms)) found = local;
+  }
   if (found) {
     result.set_offset(found->offset.value());
     result.set_timestamp_ms(found->timestamp_ms);
@@ -123,12 +134,39 @@ absl::Status OffsetListing::SearchFiles(const Replica& replica,
   return absl::OkStatus();
 }
 
+absl::Status OffsetListing::CheckDeadline(const Replica& replica) const {
+  if (context_.executor.clock().Now() < deadline_) return absl::OkStatus();
+  return MakeError(v1::REQUEST_TIMED_OUT,
+                   absl::StrCat(replica.name(), ": the time limit has passed before the search"));
+}
+
+absl::StatusOr<std::optional<log::TimestampedOffset>> OffsetListing::FindInTier(
+    const Replica& replica, const v1::ListOffsetsPartition& asked) {
+  const Offset local_start = replica.reader().local_start();
+  const bool is_local =
+      asked.spec() == v1::OFFSET_SPEC_BATCH && Offset(asked.offset()) >= local_start;
+  if (is_local || replica.reader().start() == local_start) return std::nullopt;
+  const PartitionTier& tier = replica.tier();
+  // Records may have been deleted, or have left the disk, during the search.
+  if (tier_search_ && tier_search_->start == tier.start() && tier_search_->end >= local_start)
+    return *tier_search_->result;
+  RETURN_IF_ERROR(CheckDeadline(replica));
+  tier_search_.emplace(
+      TierSearch{tier.start(), tier.end(),
+                 SearchTier(*context_.bucket, context_.executor, context_.bucket_id(), replica.id(),
+                            tier.pointer, asked)});
+  tier_search_->running.OnReady([this] {
+    context_.executor.Post(lifetime_.Guard([this] {
+      tier_search_->result = tier_search_->running.Take();
+      Advance();
+    }));
+  });
+  return std::nullopt;
+}
+
 absl::Status OffsetListing::StartSearch(const Replica& replica,
                                         const v1::ListOffsetsPartition& asked) {
-  if (context_.executor.clock().Now() >= deadline_) {
-    return MakeError(v1::REQUEST_TIMED_OUT,
-                     absl::StrCat(replica.name(), ": the time limit has passed before the search"));
-  }
+  RETURN_IF_ERROR(CheckDeadline(replica));
   const PartitionReader log = replica.reader();
   searched_until_ = replica.ReadLimit(request_.read_committed());
   const bool is_batch = asked.spec() == v1::OFFSET_SPEC_BATCH;

@@ -7,10 +7,15 @@
 #include <optional>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "broker/log/segments/segment_view.h"
+#include "broker/log/segments/timestamp_search.h"
 #include "broker/partition/reads/file_read.h"
 #include "broker/partition/replica/replica.h"
 #include "broker/server/fetch/fetch_context.h"
+#include "common/base/executor/future.h"
+#include "common/base/executor/lifetime.h"
+#include "common/base/types/ids.h"
 #include "common/network/rpc/request_context.h"
 #include "common/network/rpc/responder.h"
 #include "conclave/v1/fetch.pb.h"
@@ -35,12 +40,26 @@ class OffsetListing {
  private:
   using Search = FileRead<std::optional<log::TimestampedOffset>>;
 
+  struct TierSearch {
+    // The offsets of the tier that is searched.
+    Offset start;
+    Offset end;
+    Future<absl::StatusOr<std::optional<log::TimestampedOffset>>> running;
+    std::optional<absl::StatusOr<std::optional<log::TimestampedOffset>>> result = {};
+  };
+
   void Advance();
   // Fills in `result`, or starts a search. Call it again when the search is done.
   absl::Status LookUp(const v1::ListOffsetsPartition& asked, v1::ListOffsetsResult& result);
   absl::Status SearchFiles(const Replica& replica, const v1::ListOffsetsPartition& asked,
                            std::unique_ptr<Search> finished, v1::ListOffsetsResult& result);
   absl::Status StartSearch(const Replica& replica, const v1::ListOffsetsPartition& asked);
+  // Returns what the search of the tier has found. Starts one if there is none for the present
+  // tier.
+  absl::StatusOr<std::optional<log::TimestampedOffset>> FindInTier(
+      const Replica& replica, const v1::ListOffsetsPartition& asked);
+  absl::Status CheckDeadline(const Replica& replica) const;
+  bool IsWaiting() const { return search_ != nullptr || (tier_search_ && !tier_search_->result); }
 
   const FetchContext& context_;
   const v1::ListOffsetsRequest request_;
@@ -55,6 +74,9 @@ class OffsetListing {
   std::unique_ptr<Search> search_;
   // The high watermark when the search began.
   Offset searched_until_;
+  // Timestamps are not sorted, so the records in the bucket are searched before those on the disk.
+  std::optional<TierSearch> tier_search_;
+  Lifetime lifetime_;
 };
 
 }  // namespace conclave::broker

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "broker/server/metrics/broker_metrics.h"
+#include "broker/server/metrics/bucket_metrics.h"
 #include "broker/server/metrics/directory_metrics.h"
 #include "broker/server/metrics/group_lag.h"
 #include "broker/server/metrics/partition_metrics.h"
@@ -42,6 +43,8 @@ void ShardMetrics::Add(MetricSamples& samples, std::function<void()> done) {
     AddTransactionMetrics(shard, part->samples);
     AddRecompressionMetrics(shard.recompressions().counters(), part->samples);
     AddRackMetrics(shard.fetches().selector(), part->samples);
+    if (shard.replicas().image().bucket().is_set())
+      AddUploadMetrics(shard.tiers().Report(), part->samples);
     AddGroupMetrics(shard.groups().Images(), shard.replicas(), transport_, shard.executor(),
                     shards_.shards().size(), part->samples, [&shard, part, report, add] {
                       AddShardMetrics(shard.replicas(), shard.executor(), *part,

@@ -11,6 +11,7 @@
 #include "broker/server/process/thread_plan.h"
 #include "broker/server/shards/shard_set.h"
 #include "common/base/clock/clock.h"
+#include "common/base/executor/executor.h"
 #include "common/base/executor/thread_executor.h"
 #include "common/base/metrics/metric_samples.h"
 
@@ -25,6 +26,7 @@ class BrokerThreads {
 
   const ThreadPlan& plan() const { return plan_; }
   Executor& node() { return executors_.front(); }
+  Executor& bucket() { return *bucket_; }
   const std::vector<Executor*>& kafka() const { return kafka_; }
   const ShardSet::Setup& shards() const { return setup_; }
 
@@ -45,6 +47,7 @@ class BrokerThreads {
   std::deque<ThreadExecutor> executors_;
   // Declared after the executors, because they post to them.
   std::deque<SyncPool> syncs_;
+  Executor* bucket_ = nullptr;
   std::vector<Executor*> kafka_;
   // The number of workers with each name.
   std::map<std::string, int> workers_;

@@ -207,6 +207,10 @@ class DeleteRecordsService::Request : public std::enable_shared_from_this<Reques
     if (replica == nullptr || replica->leader() == nullptr) {
       return "this broker is not the leader of the partition any more";
     }
+    if (replica->tier().LimitsDeletion() && replica->tier().start() < before) {
+      return "the leader has not stored the deletion in the bucket yet; see 'conclave bucket "
+             "status'";
+    }
     if (replica->reader().start() < before) {
       return "the leader itself has not synced all of these records yet, and cannot delete them "
              "before that";

@@ -6,6 +6,7 @@
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/security/access/topic_permission.h"
+#include "conclave/v1/errors.pb.h"
 
 namespace conclave::broker {
 namespace {
@@ -58,6 +59,12 @@ absl::Status NotLeader(const ReplicaSet& replicas, const PartitionId& id, Broker
   if (partition.leader == self) {
     const LogCreation* creation = replicas.partitions().FindCreation(id);
     if (creation != nullptr && !creation->error.ok()) return creation->error;
+    const Replica* replica = replicas.Find(id);
+    if (replica != nullptr && (replica->tier().is_outdated || !replica->ContinuesTier())) {
+      return MakeError(v1::LEADER_NOT_AVAILABLE,
+                       absl::StrCat("broker ", self.value(), " is loading ", named,
+                                    " from the bucket; see 'conclave bucket status'"));
+    }
     // The partition may belong to a shard that is stuck. A router sends the request to another
     // shard then.
     if (replicas.is_serving() && !replicas.scope().IsAssigned(id, &partition)) {

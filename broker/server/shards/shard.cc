@@ -95,7 +95,8 @@ Shard::Shard(const Context& context, int number, const ShardScope& scope,
       recompressions_(executor_,
                       *CHECK_NOTNULL(setup.shards[static_cast<size_t>(scope.index)].compressor)),
       produce_(replicas_, verifications_, recompressions_, executor_),
-      fetch_(replicas_, executor_, context.read_budget, static_cast<size_t>(context.shards)),
+      fetch_(replicas_, context.bucket, executor_, context.read_budget,
+             static_cast<size_t>(context.shards)),
       delete_records_(replicas_, executor_),
       groups_(context.config, context.random.Fork(absl::StrCat("groups ", number)), replicas_,
               *controllers_, peers_),
@@ -103,10 +104,12 @@ Shard::Shard(const Context& context, int number, const ShardScope& scope,
                     context.random.Fork(absl::StrCat("transactions ", number)), replicas_,
                     *controllers_, peers_),
       markers_(replicas_, peers_),
-      orphans_(replicas_, groups_, peers_) {
+      orphans_(replicas_, groups_, peers_),
+      tiers_(replicas_, context.bucket, context.config.bucket, context.upload_bytes, executor_) {
   replicas_.SetObserver([this](const MetadataDelta* delta) {
     groups_.OnMetadata(delta);
     transactions_.OnMetadata();
+    tiers_.OnMetadata(delta);
   });
 }
 
@@ -127,6 +130,7 @@ void Shard::SetConfig(const BrokerConfig& config) {
   executor_.CheckCurrent();
   replicas_.SetOptions(ConfiguredOptions(config, count_));
   groups_.SetConfig(config);
+  tiers_.SetConfig(config.bucket);
   transactions_.SetTimes(config.transaction_max_timeout, config.transactional_id_expiration);
 }
 

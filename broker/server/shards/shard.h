@@ -2,6 +2,7 @@
 #define CONCLAVE_BROKER_SERVER_SHARDS_SHARD_H_
 
 #include <atomic>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -10,6 +11,7 @@
 #include "broker/partition/reads/read_budget.h"
 #include "broker/partition/replica_set.h"
 #include "broker/partition/streams/copy_pace.h"
+#include "broker/server/bucket/bucket_service.h"
 #include "broker/server/coordinators/peer_caller.h"
 #include "broker/server/fetch/fetch_service.h"
 #include "broker/server/groups/group_service.h"
@@ -18,6 +20,7 @@
 #include "broker/server/services/recompression_queue.h"
 #include "broker/server/services/verification_queue.h"
 #include "broker/server/shards/directory_setup.h"
+#include "broker/server/tiers/shard_tiers.h"
 #include "broker/server/transactions/marker_service.h"
 #include "broker/server/transactions/orphan_finder.h"
 #include "broker/server/transactions/transaction_service.h"
@@ -46,6 +49,7 @@ class Shard {
     Transport& transport;
     Random random;
     ControllerCallers controllers;
+    BucketService& bucket;
     // The number of shards. A budget that the shards do not share is divided by this number.
     int shards = 0;
     // See ProducerExpiry::Options::all_entries.
@@ -53,6 +57,8 @@ class Shard {
         std::make_shared<std::atomic<int64_t>>();
     std::shared_ptr<CopyPace> copy_pace = std::make_shared<CopyPace>();
     std::shared_ptr<ReadBudget> read_budget = std::make_shared<ReadBudget>();
+    // See ShardTiers.
+    std::shared_ptr<std::atomic<size_t>> upload_bytes = std::make_shared<std::atomic<size_t>>();
     // See TailMemoryOf().
     MemoryShare tail_memory{0};
   };
@@ -98,6 +104,7 @@ class Shard {
   const FetchService& fetches() const { return fetch_; }
   const TransactionService& transactions() const { return transactions_; }
   const OrphanFinder& orphans() const { return orphans_; }
+  const ShardTiers& tiers() const { return tiers_; }
   Condition CurrentCondition() const;
 
  private:
@@ -120,6 +127,7 @@ class Shard {
   TransactionService transactions_;
   MarkerService markers_;
   OrphanFinder orphans_;
+  ShardTiers tiers_;
 };
 
 }  // namespace conclave::broker

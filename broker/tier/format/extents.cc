@@ -60,6 +60,7 @@ v1::TierPointer PointerTo(const v1::TierRoot& root, const ObjectName& name, uint
   pointer.mutable_root()->set_size(object_bytes);
   pointer.set_log_start(root.log_start());
   pointer.set_end(root.end());
+  pointer.set_is_backup(root.is_backup());
   pointer.set_end_epoch(root.epochs().empty() ? -1 : root.epochs().rbegin()->epoch());
   if (root.extents().empty()) return pointer;
   pointer.set_record_bytes(Summarize(root.extents()).record_bytes());

@@ -105,10 +105,52 @@ absl::StatusOr<std::set<std::string>> SaslPlaintextListeners(const Settings& set
   return names;
 }
 
+std::vector<SettingDefinition> WithBucketSettings(std::vector<SettingDefinition> definitions) {
+  const std::vector<SettingDefinition> added = {
+      OptionalText(
+          "bucket.allowed", "none",
+          "Where the cluster's bucket may be, separated by commas: directories such as "
+          "/mnt/backup, and endpoints such as https://s3.eu-west-1.amazonaws.com. The broker "
+          "refuses all other places."),
+      OptionalPath("bucket.credentials.file",
+                   "the environment, a web identity or the instance's role",
+                   "A file in the format of ~/.aws/credentials with the keys for the bucket. The "
+                   "broker reads it again regularly."),
+      OptionalPath("bucket.ca.file", "the system's authorities",
+                   "A PEM file with the authorities that the broker trusts for the object store."),
+      BytesSetting("bucket.cache.bytes", int64_t{256} << 20, int64_t{4} << 20, int64_t{1} << 40,
+                   "The memory for records that consumers read from the bucket."),
+      Live(SettingScope::kBrokers,
+           BytesSetting(
+               "bucket.upload.bytes", int64_t{64} << 20, 1024, int64_t{64} << 20,
+               "A leader uploads the new records of a partition when they have this size.")),
+      Live(
+          SettingScope::kBrokers,
+          MillisecondsSetting("bucket.upload.interval.ms", 240'000, 1000, 24LL * 3600 * 1000,
+                              "A leader uploads the new records of a partition at the latest after "
+                              "this time. A shorter time makes the backup newer, and costs more "
+                              "requests.")),
+  };
+  definitions.insert(definitions.end(), added.begin(), added.end());
+  return definitions;
+}
+
+BucketConfig BucketConfigOf(const Settings& settings) {
+  BucketConfig config;
+  const std::string allowed = settings.Text("bucket.allowed").value_or("");
+  config.allowed = absl::StrSplit(allowed, absl::ByAnyChar(", "), absl::SkipEmpty());
+  config.credentials_file = settings.Text("bucket.credentials.file").value_or("");
+  config.ca_file = settings.Text("bucket.ca.file").value_or("");
+  config.cache_bytes = static_cast<size_t>(settings.Integer("bucket.cache.bytes"));
+  return config;
+}
+
 void ReadLiveBrokerSettings(LiveReader read, BrokerConfig& config) {
   read("replica.lag.time.max.ms", config.replica_lag_time_max);
   read("replica.copy.min.bytes.per.second", config.copy_floor);
   read("file.delete.delay.ms", config.file_delete_delay);
+  read("bucket.upload.bytes", config.bucket.upload_bytes);
+  read("bucket.upload.interval.ms", config.bucket.upload_interval);
   read("log.retention.check.interval.ms", config.retention_check_interval);
   read("log.dir.free.bytes.min", config.free_bytes_min);
   read("log.cleaner.backoff.ms", config.compaction_check_interval);
@@ -141,7 +183,7 @@ const SettingsSchema& BrokerSettings() {
   static const auto* const kSchema = [] {
     auto* schema = new SettingsSchema(
         "broker",
-        WithSecuritySettings({
+        WithSecuritySettings(WithBucketSettings({
             RequiredId("broker.id",
                        "The id of this broker. It must be the id for which its directories were "
                        "formatted."),
@@ -289,7 +331,8 @@ const SettingsSchema& BrokerSettings() {
                      "The conclave command and Conclave's own clients never do that.")),
             Live(kBrokers,
                  IntegerSetting(
-                     "num.partitions", 1, 1, 10000,
+                     "num.partitions", 1,
+                     1, 10000,
                      "Number of partitions of a new topic whose creator gives no number. A value "
                      "in a file or for one broker applies only to Kafka clients.")),
             Live(kBrokers,
@@ -331,7 +374,7 @@ const SettingsSchema& BrokerSettings() {
                          "separated by commas. Their clients must log in, but others in the "
                          "network can read and change the traffic. It needs tls.dir."),
             LogLevelSetting(),
-        }));
+        })));
     schema->AddAdvice(AdviseClusterSetting);
     schema->AddRelatedSchema(TopicSettings(),
                              "set it with 'conclave topic create NAME --config key=value', or "
@@ -360,6 +403,7 @@ absl::StatusOr<BrokerConfig> MakeBrokerConfig(const Settings& settings) {
   config.read_threads = static_cast<int>(settings.Integer("log.read.threads"));
   config.kafka_transaction_version =
       static_cast<int>(settings.Integer("kafka.transaction.version"));
+  config.bucket = BucketConfigOf(settings);
   ReadLiveBrokerSettings(LiveReader::ForFile(settings), config);
   config.settings = settings;
   ASSIGN_OR_RETURN(config.further_listeners, FurtherListeners(settings));

@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_COMMON_DATA_CONFIG_BROKER_CONFIG_H_
 #define CONCLAVE_COMMON_DATA_CONFIG_BROKER_CONFIG_H_
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -30,6 +31,20 @@ struct KafkaLimits {
   Duration max_login = Duration();
 };
 
+// How a broker uses the bucket of its cluster.
+struct BucketConfig {
+  // The directories that may contain the bucket, and the endpoints of the allowed stores.
+  std::vector<std::string> allowed = {};
+  // Each path is empty if it is not set.
+  std::string credentials_file = {};
+  std::string ca_file = {};
+  // The memory, in bytes, for records that consumers read from the bucket.
+  size_t cache_bytes = size_t{256} << 20;
+  // A leader uploads when this many bytes wait, or when the oldest have waited for this time.
+  uint64_t upload_bytes = uint64_t{64} << 20;
+  Duration upload_interval = Duration::Seconds(240);
+};
+
 // The settings of conclave-broker. WithLiveSettings() changes some of them at run time.
 struct BrokerConfig {
   BrokerId broker_id = kNoBroker;
@@ -51,6 +66,7 @@ struct BrokerConfig {
   // True if the node must not start without that address, because the user has set it.
   bool requires_http = false;
   SecurityConfig security;
+  BucketConfig bucket;
   // There is at least one directory.
   std::vector<std::string> data_dirs;
   // The number of shards. Each directory has at least one shard in any case. 0: as many as the CPUs

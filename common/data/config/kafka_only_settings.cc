@@ -77,7 +77,7 @@ std::vector<SettingDefinition> KafkaOnlyBrokerSettings() {
 }
 
 std::vector<SettingDefinition> KafkaOnlyTopicSettings() {
-  constexpr char kNoRemoteStorage[] = "Conclave has no remote storage yet";
+  constexpr char kUploads[] = "bucket.upload.interval.ms decides when records are uploaded";
   return {
       OnlyFalse("errors.deadletterqueue.group.enable", "Conclave has no share groups yet"),
       IgnoredInteger("file.delete.delay.ms", 60000, 0, INT64_MAX, "only brokers have this setting"),
@@ -85,18 +85,12 @@ std::vector<SettingDefinition> KafkaOnlyTopicSettings() {
                      "flush.policy decides when records are synced"),
       ThrottledReplicas("follower.replication.throttled.replicas"),
       ThrottledReplicas("leader.replication.throttled.replicas"),
-      IgnoredInteger("local.retention.bytes", -2, -2, INT64_MAX, kNoRemoteStorage),
-      IgnoredInteger("local.retention.ms", -2, -2, INT64_MAX, kNoRemoteStorage),
       IgnoredInteger("max.decompressed.message.bytes", INT32_MAX - 8, 0, INT32_MAX,
                      "brokers have a fixed limit for decompressed batches"),
       WithoutEffect("preallocate", SettingType::kBoolean, "false",
                     "brokers always reserve disk space in steps"),
-      IgnoredInteger("remote.copy.lag.bytes", -1, -1, INT64_MAX, kNoRemoteStorage),
-      IgnoredInteger("remote.copy.lag.ms", 0, -1, INT64_MAX, kNoRemoteStorage),
-      WithoutEffect("remote.log.copy.disable", SettingType::kBoolean, "false", kNoRemoteStorage),
-      WithoutEffect("remote.log.delete.on.disable", SettingType::kBoolean, "false",
-                    kNoRemoteStorage),
-      OnlyFalse("remote.storage.enable", kNoRemoteStorage),
+      IgnoredInteger("remote.copy.lag.bytes", -1, -1, INT64_MAX, kUploads),
+      IgnoredInteger("remote.copy.lag.ms", 0, -1, INT64_MAX, kUploads),
       IgnoredInteger("segment.index.bytes", 10485760, 4, INT32_MAX,
                      "indexes grow with their segments"),
       IgnoredInteger("segment.jitter.ms", 0, 0, INT64_MAX,

@@ -27,6 +27,8 @@ std::set<std::string> StricterLimits(const TopicConfig& current, const TopicConf
   std::set<std::string> keys;
   if (IsLower(next.retention_age, current.retention_age)) keys.insert("retention.ms");
   if (IsLower(next.retention_bytes, current.retention_bytes)) keys.insert("retention.bytes");
+  if (next.deletes_remote_records && !current.deletes_remote_records)
+    keys.insert(kRemoteDeleteOnDisable);
   if (!next.compaction || !current.compaction) return keys;
   if (next.compaction->min_lag < current.compaction->min_lag) keys.insert("min.compaction.lag.ms");
   if (next.compaction->delete_retention < current.compaction->delete_retention) {
@@ -45,6 +47,7 @@ std::string EffectOf(const std::string& key, const TopicConfig& config) {
     return absl::StrCat("delete the oldest records of partitions that are larger than ",
                         SizeWithUnit(*config.retention_bytes));
   }
+  if (key == kRemoteDeleteOnDisable) return "delete the records that are only in the bucket";
   if (key == "min.compaction.lag.ms") {
     return absl::StrCat("remove replaced records after ",
                         DurationWithUnit(config.compaction->min_lag.milliseconds()));
@@ -75,7 +78,7 @@ std::map<std::string, std::string> SettingsToKeepRecords(
   std::map<std::string, std::string> corrected = needed;
   corrected.insert(next.begin(), next.end());
   for (const std::string& key : StricterLimits(before, ResolveTopicConfig(corrected, kReplicas))) {
-    needed[key] = values.at(key);
+    needed[key] = key == kRemoteDeleteOnDisable ? "false" : values.at(key);
   }
   return needed;
 }

@@ -46,6 +46,38 @@ SettingDefinition Choice(const char* key, const char* only,
   return definition;
 }
 
+SettingDefinition Switch(const char* key, const char* documentation) {
+  SettingDefinition definition;
+  definition.key = key;
+  definition.type = SettingType::kBoolean;
+  definition.default_value = "false";
+  definition.documentation = documentation;
+  return definition;
+}
+
+std::vector<SettingDefinition> TierSettings() {
+  return {
+      Switch(
+          kRemoteStorageEnable,
+          "Whether the topic is tiered: its records are uploaded to the cluster's bucket, and the "
+          "disks keep only what local.retention.ms and local.retention.bytes allow. If you switch "
+          "it off, uploaded records stay readable until they expire. Compacted topics ignore it."),
+      Integer(
+          "local.retention.ms", "ms", -2, -2, INT64_MAX,
+          "Uploaded segments of a tiered topic leave the disks when their newest record is older "
+          "than this. -1: no limit. -2: the same as retention.ms."),
+      Integer("local.retention.bytes", "bytes", -2, -2, INT64_MAX,
+              "While a replica of a tiered topic is larger than this, its oldest uploaded segment "
+              "leaves the disk. -1: no limit. -2: the same as retention.bytes."),
+      Switch("remote.log.copy.disable",
+             "Whether a tiered topic stops its uploads. Uploaded records stay readable."),
+      Switch(
+          kRemoteDeleteOnDisable,
+          "Whether a topic with remote.storage.enable=false deletes the records that the leader's "
+          "disk no longer has, instead of reading them from the bucket."),
+  };
+}
+
 SettingDefinition MinInsyncReplicas() {
   SettingDefinition definition =
       Integer(kMinInsyncReplicas, "", 1, 1, 1000,
@@ -178,6 +210,7 @@ std::vector<SettingDefinition> Definitions() {
               "The level for compression.type=lz4. As in Kafka, 9 stands for the fast mode."),
       Integer("compression.zstd.level", "", 3, -131072, 22, "The level for compression.type=zstd."),
   };
+  for (SettingDefinition& other : TierSettings()) definitions.push_back(std::move(other));
   for (SettingDefinition& other : KafkaOnlyTopicSettings()) definitions.push_back(std::move(other));
   return definitions;
 }
@@ -207,6 +240,17 @@ Duration SpanOf(int64_t ms) { return Duration::Milliseconds(std::min(ms, kMaxSpa
 // Kafka's users write the greatest integer for "no limit".
 std::optional<Duration> SpanUnlessNegative(int64_t ms) {
   return ms < 0 || ms > kMaxSpanMs ? std::nullopt : std::optional<Duration>(SpanOf(ms));
+}
+
+void ReadTierSettings(const Settings& settings, TopicConfig& config) {
+  constexpr int64_t kLikeRetention = -2;
+  const int64_t ms = settings.Integer("local.retention.ms");
+  const int64_t bytes = settings.Integer("local.retention.bytes");
+  config.local_retention_age = ms == kLikeRetention ? config.retention_age : SpanUnlessNegative(ms);
+  config.local_retention_bytes =
+      bytes == kLikeRetention ? config.retention_bytes : UnlessNegative(bytes);
+  config.deletes_remote_records =
+      settings.Boolean(kRemoteDeleteOnDisable) && !settings.Boolean(kRemoteStorageEnable);
 }
 
 CompactionConfig CompactionOf(const Settings& settings) {
@@ -270,6 +314,16 @@ bool IsUnsyncedAcknowledged(const std::map<std::string, std::string>& given) {
   return EffectiveValue(*TopicSettings().Find(kFlushPolicy), given) == "replicated";
 }
 
+bool IsCompacted(const std::map<std::string, std::string>& given) {
+  return EffectiveValue(*TopicSettings().Find("cleanup.policy"), given).value_or("delete") !=
+         "delete";
+}
+
+bool AsksForUploads(const std::map<std::string, std::string>& given) {
+  return EffectiveValue(*TopicSettings().Find(kRemoteStorageEnable), given) == "true" &&
+         EffectiveValue(*TopicSettings().Find("remote.log.copy.disable"), given) != "true";
+}
+
 TopicConfig ResolveTopicConfig(const std::map<std::string, std::string>& given, size_t replicas) {
   Settings settings(TopicSettings());
   for (const EffectiveSetting& setting : DescribeTopicConfig(given, replicas)) {
@@ -286,6 +340,7 @@ TopicConfig ResolveTopicConfig(const std::map<std::string, std::string>& given, 
     config.retention_age = SpanUnlessNegative(settings.Integer("retention.ms"));
     config.retention_bytes = UnlessNegative(settings.Integer("retention.bytes"));
   }
+  ReadTierSettings(settings, config);
   if (policy != "delete") config.compaction = CompactionOf(settings);
   config.log_append_time = settings.Text("message.timestamp.type") == "LogAppendTime";
   config.max_message_bytes = std::min(settings.Integer("max.message.bytes"), 32 * kMiB);

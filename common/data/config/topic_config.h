@@ -20,6 +20,8 @@ inline constexpr char kUncleanLeaderElectionEnable[] = "unclean.leader.election.
 inline constexpr char kDeletionProtection[] = "deletion.protection";
 
 inline constexpr char kFlushPolicy[] = "flush.policy";
+inline constexpr char kRemoteStorageEnable[] = "remote.storage.enable";
+inline constexpr char kRemoteDeleteOnDisable[] = "remote.log.delete.on.disable";
 
 // All settings that a topic can have.
 const SettingsSchema& TopicSettings();
@@ -55,6 +57,11 @@ struct TopicConfig {
   std::optional<Duration> retention_age;
   // The size in bytes above which a log loses its oldest records. Absent: no limit.
   std::optional<int64_t> retention_bytes;
+  // The same two limits for the disks, if older records are in the bucket (KIP-405).
+  std::optional<Duration> local_retention_age;
+  std::optional<int64_t> local_retention_bytes;
+  // True if the topic is not tiered any more, and gives up the records that are only in the bucket.
+  bool deletes_remote_records = false;
   // Absent if the topic is not compacted. If cleanup.policy does not contain `delete`, the two
   // limits above are absent.
   std::optional<CompactionConfig> compaction;
@@ -93,6 +100,9 @@ bool IsUncleanElectionEnabled(const std::map<std::string, std::string>& given);
 bool IsProtectedFromDeletion(const std::map<std::string, std::string>& given);
 // Returns true with `flush.policy=replicated`.
 bool IsUnsyncedAcknowledged(const std::map<std::string, std::string>& given);
+bool IsCompacted(const std::map<std::string, std::string>& given);
+// Returns true with `remote.storage.enable=true`, unless `remote.log.copy.disable` is true, too.
+bool AsksForUploads(const std::map<std::string, std::string>& given);
 
 enum class SettingOrigin { kDefault, kCluster, kTopic };
 

@@ -2,7 +2,10 @@
 
 #include <gtest/gtest.h>
 
+#include <string>
+
 #include "common/base/error/error.h"
+#include "gtest/gtest.h"
 
 namespace conclave {
 namespace {
@@ -44,7 +47,8 @@ TEST(TopicConfigTest, UnsupportedValuesAreRefusedWithAReason) {
   };
   EXPECT_NE(message("flush.policy", "memory").find("replicated"), std::string::npos);
   EXPECT_NE(message("min.cleanable.dirty.ratio", "nan").find("from 0 to 1"), std::string::npos);
-  EXPECT_NE(message("remote.storage.enable", "true").find("no remote storage"), std::string::npos);
+  EXPECT_NE(message("errors.deadletterqueue.group.enable", "true").find("no share groups"),
+            std::string::npos);
   EXPECT_NE(message("min.insync.replica", "1").find("min.insync.replicas"), std::string::npos);
   EXPECT_NE(message("retention.ms", "soon").find("(ms)"), std::string::npos);
   EXPECT_EQ(CheckTopicConfigs({{"retention.ms", "0010"}})->at("retention.ms"), "10");

@@ -39,6 +39,9 @@ constexpr struct {
     {"log.cleaner.delete.retention.ms", "delete.retention.ms"},
     {"unclean.leader.election.enable", "unclean.leader.election.enable"},
     {"topic.deletion.protection", "deletion.protection"},
+    {"log.remote.storage.enable", "remote.storage.enable"},
+    {"log.local.retention.ms", "local.retention.ms"},
+    {"log.local.retention.bytes", "local.retention.bytes"},
 };
 
 std::optional<int32_t> NumberOf(const SettingMap& settings, const char* key) {

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "common/data/feature/level_gate.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave {
 namespace {
@@ -81,6 +82,10 @@ v1::MetadataImageProto MetadataContents::ToProto() const {
   for (v1::Acl& acl : security.acls->ToList()) *proto.add_acls() = std::move(acl);
   for (v1::Quota& quota : security.quotas->ToList()) *proto.add_quotas() = std::move(quota);
   if (*balance != BalanceState()) *proto.mutable_balance() = balance->ToRecord();
+  if (bucket.is_set()) *proto.mutable_bucket() = bucket.record();
+  bucket.ForEachTier([&proto](const PartitionId& id, const v1::TierPointer& pointer) {
+    *proto.add_tiers() = ToTierRecord(id, pointer);
+  });
   proto.mutable_feature_level()->set_feature_level(feature_level);
   proto.mutable_feature_level()->set_required_level(required_level);
   proto.set_next_producer_id(next_producer_id.value());

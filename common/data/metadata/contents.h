@@ -9,6 +9,7 @@
 #include "common/data/feature/release.h"
 #include "common/data/metadata/balance_state.h"
 #include "common/data/metadata/broker.h"
+#include "common/data/metadata/bucket_state.h"
 #include "common/data/metadata/copy_on_write.h"
 #include "common/data/metadata/history_mark.h"
 #include "common/data/metadata/purged_topics.h"
@@ -41,6 +42,7 @@ struct MetadataContents {
   CopyOnWrite<PurgedTopics> purged_topics;
   SecurityMetadata security;
   CopyOnWrite<BalanceState> balance;
+  BucketState bucket;
   FeatureLevel feature_level = kFirstLevel;
   FeatureLevel required_level = kFirstLevel;
 

@@ -1,8 +1,12 @@
 #include "common/data/metadata/delta.h"
 
+#include <cstdint>
 #include <utility>
 
+#include "common/data/metadata/bucket_state.h"
 #include "common/data/metadata/image.h"
+#include "common/data/metadata/partition_tier.h"
+#include "conclave/v1/metadata_records.pb.h"
 
 namespace conclave {
 namespace {
@@ -49,6 +53,8 @@ void MetadataDelta::TopicPurged(TopicId id, std::string name) {
   if (const auto renamed = renamed_topics.extract(id)) name = renamed.mapped();
   partitions.erase(partitions.lower_bound({id, PartitionIndex(0)}),
                    partitions.upper_bound({id, PartitionIndex(INT32_MAX)}));
+  tiers.erase(tiers.lower_bound({id, PartitionIndex(0)}),
+              tiers.upper_bound({id, PartitionIndex(INT32_MAX)}));
   topic_configs.erase(id);
   if (created_topics.erase(id) == 0) purged_topics.emplace(id, std::move(name));
 }
@@ -56,12 +62,14 @@ void MetadataDelta::TopicPurged(TopicId id, std::string name) {
 void MetadataDelta::Merge(const MetadataDelta& later) {
   cluster_changed |= later.cluster_changed;
   producer_ids_changed |= later.producer_ids_changed;
+  bucket_changed |= later.bucket_changed;
   brokers.insert(later.brokers.begin(), later.brokers.end());
   broker_configs.insert(later.broker_configs.begin(), later.broker_configs.end());
   for (const auto& [id, name] : later.purged_topics) TopicPurged(id, name);
   for (const auto& [id, name] : later.created_topics) TopicCreated(id, name);
   for (const auto& [id, name] : later.renamed_topics) TopicRenamed(id, name);
   partitions.insert(later.partitions.begin(), later.partitions.end());
+  tiers.insert(later.tiers.begin(), later.tiers.end());
   topic_configs.insert(later.topic_configs.begin(), later.topic_configs.end());
 }
 
@@ -82,6 +90,12 @@ MetadataDelta DeltaBetween(const MetadataImage& before, const MetadataImage& aft
     if (old != nullptr && old->name != topic->name) delta.TopicRenamed(id, old->name);
     CompareTopics(old, *topic, delta);
   }
+  delta.bucket_changed = ChangesTiers(before.bucket().record(), after.bucket().record()) ||
+                         BucketOwnerOf(before) != BucketOwnerOf(after);
+  after.bucket().ForEachTier([&](const PartitionId& id, const v1::TierPointer& pointer) {
+    if (pointer.SerializeAsString() != before.bucket().PointerOf(id).SerializeAsString())
+      delta.tiers.insert(id);
+  });
   return delta;
 }
 

@@ -33,6 +33,11 @@ struct MetadataDelta {
   // Brokers with changed settings. "" stands for the settings of the cluster.
   std::set<std::string> broker_configs;
   bool producer_ids_changed = false;
+  // Partitions whose tier has a new pointer. Clients need not learn of this.
+  std::set<PartitionId> tiers;
+  // True if the PartitionTier of any partition may have changed, because the bucket or its owner
+  // has.
+  bool bucket_changed = false;
 
   bool empty() const;
 

@@ -15,6 +15,7 @@
 #include "absl/status/statusor.h"
 #include "common/base/types/ids.h"
 #include "common/data/metadata/broker.h"
+#include "common/data/metadata/bucket_state.h"
 #include "common/data/metadata/contents.h"
 #include "common/data/metadata/copy_on_write.h"
 #include "common/data/metadata/delta.h"
@@ -90,6 +91,7 @@ class MetadataImage {
   const PurgedTopics& purged_topics() const { return *contents_.purged_topics; }
   const SecurityMetadata& security() const { return contents_.security; }
   const BalanceState& balance() const { return *contents_.balance; }
+  const BucketState& bucket() const { return contents_.bucket; }
   // Nodes may write everything up to feature_level(). All nodes must support required_level(),
   // which is greater between the two steps of an upgrade.
   FeatureLevel feature_level() const { return contents_.feature_level; }

@@ -6,6 +6,7 @@
 #include "common/data/feature/level_gate.h"
 #include "common/data/metadata/image.h"
 #include "common/data/metadata/replay.h"
+#include "conclave/v1/metadata_records.pb.h"
 
 namespace conclave {
 namespace {
@@ -57,6 +58,14 @@ absl::Status ForEachRecord(const v1::MetadataImageProto& proto, Visit visit) {
   }
   if (proto.has_balance()) {
     *record.mutable_balance() = proto.balance();
+    RETURN_IF_ERROR(visit(record));
+  }
+  if (proto.has_bucket()) {
+    *record.mutable_bucket() = proto.bucket();
+    RETURN_IF_ERROR(visit(record));
+  }
+  for (const v1::TierRecord& tier : proto.tiers()) {
+    *record.mutable_tier() = tier;
     RETURN_IF_ERROR(visit(record));
   }
   if (proto.next_producer_id() != 0) {

@@ -1,13 +1,18 @@
 #include "common/data/metadata/replay.h"
 
+#include <algorithm>
 #include <memory>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/base/types/ids.h"
 #include "common/data/config/topic_defaults.h"
 #include "common/data/metadata/acl.h"
+#include "common/data/metadata/history_mark.h"
+#include "common/data/metadata/partition.h"
+#include "common/data/metadata/partition_tier.h"
 #include "common/data/metadata/topic_name.h"
 
 namespace conclave {
@@ -96,6 +101,10 @@ absl::Status MetadataReplay::Record(const v1::MetadataRecord& record) {
       return Replay(record.feature_level());
     case v1::MetadataRecord::kBalance:
       return Replay(record.balance());
+    case v1::MetadataRecord::kBucket:
+      return Replay(record.bucket());
+    case v1::MetadataRecord::kTier:
+      return Replay(record.tier());
     case v1::MetadataRecord::RECORD_NOT_SET:
       break;
   }
@@ -148,6 +157,7 @@ void MetadataReplay::RollBack() {
   for (auto step = undo_.rbegin(); step != undo_.rend(); ++step) (*step)();
   undo_.clear();
   has_edited_security_ = false;
+  has_edited_bucket_ = false;
   delta_ = MetadataDelta();
 }
 
@@ -207,6 +217,41 @@ absl::Status MetadataReplay::Replay(const v1::BalanceRecord& record) {
   ASSIGN_OR_RETURN(BalanceState state, BalanceState::FromRecord(record));
   undo_.push_back([this, before = image_.contents_.balance] { image_.contents_.balance = before; });
   image_.contents_.balance.Edit() = std::move(state);
+  return absl::OkStatus();
+}
+
+BucketState& MetadataReplay::EditBucket() {
+  BucketState& bucket = image_.contents_.bucket;
+  if (!std::exchange(has_edited_bucket_, true)) {
+    undo_.push_back([&bucket, before = bucket] { bucket = before; });
+  }
+  return bucket;
+}
+
+absl::Status MetadataReplay::Replay(const v1::BucketRecord& record) {
+  const bool is_valid =
+      record.url().empty() ? record.ByteSizeLong() == 0 : record.id() != 0 && record.owner() > 0;
+  const auto is_topic_id = [](const std::string& id) { return TopicId::FromBytes(id).has_value(); };
+  if (!is_valid || !std::ranges::all_of(record.topics_to_purge(), is_topic_id)) {
+    return InvalidRecord("the description of the bucket is incomplete or invalid");
+  }
+  delta_.bucket_changed = delta_.bucket_changed || ChangesTiers(image_.bucket().record(), record);
+  EditBucket().SetRecord(record);
+  return absl::OkStatus();
+}
+
+absl::Status MetadataReplay::Replay(const v1::TierRecord& record) {
+  const PartitionId id{TopicId::FromBytes(record.topic_id()).value_or(TopicId()),
+                       PartitionIndex(record.partition())};
+  const v1::TierPointer& pointer = record.pointer();
+  if (!image_.bucket().is_set() || image_.FindPartition(id) == nullptr || pointer.owner() <= 0 ||
+      pointer.log_start() < 0 || pointer.log_start() > pointer.end()) {
+    return InvalidRecord(
+        absl::StrCat("the tier of partition ", ToString(id),
+                     " is invalid, or the partition or the bucket does not exist"));
+  }
+  EditBucket().SetPointer(id, pointer);
+  delta_.tiers.insert(id);
   return absl::OkStatus();
 }
 
@@ -335,6 +380,10 @@ absl::Status MetadataReplay::ReplayTopicChange(const v1::TopicRecord& record) {
 absl::Status MetadataReplay::Replay(const v1::RemoveTopicRecord& record) {
   const auto id = TopicId::FromBytes(record.topic_id());
   if (!id || image_.FindTopic(*id) == nullptr) return UnknownTopic(record.topic_id());
+  if (image_.bucket().HasTier(*id) ||
+      TierModeOf(image_, *image_.FindTopic(*id)) != TierMode::kNone) {
+    EditBucket().PurgeTopic(*id);
+  }
   auto topic = std::make_shared<Topic>(image_.TakeTopic(*id));
   delta_.TopicPurged(*id, topic->name);
   undo_.push_back([this, topic] { image_.PutTopic(std::move(*topic)); });

@@ -7,7 +7,9 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "common/data/metadata/bucket_state.h"
 #include "common/data/metadata/image.h"
+#include "conclave/v1/metadata_records.pb.h"
 
 namespace conclave {
 
@@ -57,6 +59,10 @@ class MetadataReplay {
   absl::Status Replay(const v1::Quota& record);
   absl::Status Replay(const v1::FeatureLevelRecord& record);
   absl::Status Replay(const v1::BalanceRecord& record);
+  absl::Status Replay(const v1::BucketRecord& record);
+  absl::Status Replay(const v1::TierRecord& record);
+  // Returns the state of the bucket for a change, which RollBack() undoes.
+  BucketState& EditBucket();
   // Returns the security metadata for a change, which RollBack() undoes.
   SecurityMetadata& EditSecurity();
 
@@ -71,6 +77,7 @@ class MetadataReplay {
   // Functions that undo the changes. RollBack() runs them in reverse order.
   std::vector<std::function<void()>> undo_;
   bool has_edited_security_ = false;
+  bool has_edited_bucket_ = false;
 };
 
 }  // namespace conclave

@@ -2,8 +2,16 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
+#include "common/data/metadata/partition_tier.h"
 
 namespace conclave {
+
+std::optional<TierAuthority> AuthorityOver(const MetadataImage& image, const PartitionId& id) {
+  const Partition* partition = image.FindPartition(id);
+  const int32_t owner = BucketOwnerOf(image);
+  if (owner == 0 || partition == nullptr || partition->leader == kNoBroker) return std::nullopt;
+  return TierAuthority{owner, partition->leader_epoch, image.FindBroker(partition->leader)->epoch};
+}
 
 absl::Status CheckTierCommit(const TierCommit& commit, const TierAuthority& present,
                              const v1::TierPointer& current) {
@@ -24,8 +32,9 @@ absl::Status CheckTierCommit(const TierCommit& commit, const TierAuthority& pres
         absl::StrCat("the upload continues the generation ", commit.replaced_generation,
                      " of the tier, but that has the generation ", current.generation()));
   }
-  // Only a new owner may lower the offsets, because it continues the newest root in the bucket.
-  const bool goes_back = next.owner() == current.owner() &&
+  // A new owner may lower the offsets, because it continues the newest root in the bucket. A backup
+  // may be replaced as a whole, because the disks have its records.
+  const bool goes_back = next.owner() == current.owner() && !current.is_backup() &&
                          (next.log_start() < current.log_start() || next.end() < current.end());
   if (goes_back || next.owner() != present.owner || next.generation() <= current.generation() ||
       next.log_start() < 0 || next.log_start() > next.end()) {

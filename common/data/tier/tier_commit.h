@@ -3,9 +3,12 @@
 
 #include <compare>
 #include <cstdint>
+#include <optional>
 
 #include "absl/status/status.h"
 #include "common/base/types/ids.h"
+#include "common/data/metadata/image.h"
+#include "common/data/metadata/partition.h"
 #include "conclave/v1/tier_records.pb.h"
 
 namespace conclave {
@@ -21,6 +24,10 @@ struct TierAuthority {
 
   friend auto operator<=>(const TierAuthority&, const TierAuthority&) = default;
 };
+
+// Returns the authority of the partition's present leader; nullopt if the partition has no leader,
+// or if the cluster may not write to a bucket.
+std::optional<TierAuthority> AuthorityOver(const MetadataImage& image, const PartitionId& id);
 
 // The request of a leader to replace the pointer of its partition.
 struct TierCommit {

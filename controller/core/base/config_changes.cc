@@ -5,6 +5,8 @@
 #include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/data/config/topic_config.h"
+#include "conclave/v1/errors.pb.h"
 
 namespace conclave::controller {
 
@@ -15,6 +17,15 @@ absl::Status CheckSettingLevel(const SettingDefinition& definition, FeatureLevel
       absl::StrCat("setting ", definition.key, " while the cluster runs needs feature level ",
                    definition.level, ", but the cluster has level ", level,
                    ". Upgrade all nodes, and run 'conclave cluster upgrade'"));
+}
+
+absl::Status CheckHasBucketFor(const MetadataImage& image, const ConfigMap& before,
+                               const ConfigMap& after) {
+  if (image.bucket().is_set() || AsksForUploads(before) || !AsksForUploads(after))
+    return absl::OkStatus();
+  return MakeError(v1::INVALID_CONFIG,
+                   "remote.storage.enable=true needs a bucket. Give the cluster one with 'conclave "
+                   "bucket set URL'");
 }
 
 absl::StatusOr<ConfigMap> ApplyAlterations(const SettingsSchema& schema, FeatureLevel level,

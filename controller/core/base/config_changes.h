@@ -8,12 +8,18 @@
 #include "absl/status/statusor.h"
 #include "common/data/config/setting.h"
 #include "common/data/metadata/image.h"
+#include "common/data/metadata/topic.h"
 #include "conclave/v1/admin.pb.h"
 
 namespace conclave::controller {
 
 // Returns UNSUPPORTED_VERSION if the metadata may not have a value for the setting at `level`.
 absl::Status CheckSettingLevel(const SettingDefinition& definition, FeatureLevel level);
+
+// Returns INVALID_CONFIG if a topic's own setting `remote.storage.enable` becomes true although the
+// cluster has no bucket.
+absl::Status CheckHasBucketFor(const MetadataImage& image, const ConfigMap& before,
+                               const ConfigMap& after);
 
 // Returns the stored settings of a resource after the request, with values in their canonical form.
 // Returns INVALID_CONFIG for a key or a value that `schema` does not accept, and

@@ -1,15 +1,21 @@
 #include "controller/core/topics/topic_changes.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <utility>
 
+#include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/base/types/ids.h"
 #include "common/data/config/retention_changes.h"
 #include "common/data/config/topic_config.h"
 #include "common/data/config/topic_defaults.h"
 #include "common/data/metadata/offsets_topic.h"
+#include "common/data/metadata/partition_tier.h"
+#include "common/data/metadata/topic.h"
+#include "conclave/v1/errors.pb.h"
 #include "controller/core/base/batch_builder.h"
 #include "controller/core/base/config_changes.h"
 #include "controller/core/base/unknown_topic.h"
@@ -41,6 +47,20 @@ bool MinimumChanges(const Topic& topic, const ConfigMap& after) {
                      });
 }
 
+absl::Status CheckMayCompact(const MetadataImage& image, const Topic& topic,
+                             const ConfigMap& after) {
+  if (IsCompacted(topic.configs) || !IsCompacted(after)) return absl::OkStatus();
+  for (int32_t i = 0; i < static_cast<int32_t>(topic.partitions.size()); ++i) {
+    if (!PartitionTier::Of(image, topic, PartitionIndex(i)).HasRecords()) continue;
+    return MakeError(
+        v1::INVALID_CONFIG,
+        absl::StrCat("topic ", topic.name,
+                     " cannot be compacted, because it has records in the bucket. Set "
+                     "remote.storage.enable=false, and wait until these have expired"));
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterConfigs(
@@ -57,6 +77,8 @@ absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterConfigs(
                                                     topic->own_configs, request));
   const ConfigMap after = WithDefaults(own, image.DefaultsOfTopic(topic->name));
   RETURN_IF_ERROR(CheckRequiredTopicConfigs(topic->name, topic->configs, after));
+  RETURN_IF_ERROR(CheckHasBucketFor(image, topic->own_configs, own));
+  RETURN_IF_ERROR(CheckMayCompact(image, *topic, after));
   if (!request.allow_deletion()) {
     RETURN_IF_ERROR(CheckKeepsRecords(*topic, after));
   }

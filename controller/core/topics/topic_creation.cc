@@ -63,6 +63,7 @@ class TopicCreation {
     RETURN_IF_ERROR(CheckName(topic.name()));
     ASSIGN_OR_RETURN(const auto configs,
                      CheckTopicConfigs({topic.configs().begin(), topic.configs().end()}));
+    RETURN_IF_ERROR(CheckHasBucketFor(image_, {}, configs));
     for (const auto& [key, value] : configs)
       RETURN_IF_ERROR(CheckSettingLevel(*TopicSettings().Find(key), image_.feature_level()));
     ASSIGN_OR_RETURN(const auto assignments,

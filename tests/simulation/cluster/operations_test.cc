@@ -22,6 +22,8 @@
 #include "common/network/rpc/security_methods.h"
 #include "common/network/rpc/server.h"
 #include "common/network/rpc/transaction_methods.h"
+#include "conclave/v1/bucket.pb.h"
+#include "gtest/gtest.h"
 #include "tests/simulation/cluster/scenario.h"
 
 namespace conclave::cluster_sim {
@@ -408,6 +410,10 @@ TEST_P(Operations, CanBeCalledWithoutGrpcAndRefusedByPrincipal) {
   v1::DeleteStrayLogRequest no_log;
   no_log.set_broker_id(broker_);
   TryRefusal(admin_methods::kDeleteStrayLog, no_log);
+  TryRefusal(admin_methods::kSetBucket, v1::SetBucketRequest());
+  TryRefusal(admin_methods::kVerifyBucket, v1::VerifyBucketRequest());
+  TryRefusal(admin_methods::kAlterBucket, v1::AlterBucketRequest());
+  EXPECT_FALSE(Try(admin_methods::kGetBucket, v1::GetBucketRequest()).has_bucket());
   // The test must cover all operations except those that brokers call on each other.
   for (const std::string& name : table_->Names()) {
     if (name.find("ReplicationService") != std::string::npos) continue;

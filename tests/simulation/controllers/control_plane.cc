@@ -8,6 +8,9 @@
 
 #include "common/base/error/error.h"
 #include "common/data/snapshot/snapshot_directory.h"
+#include "common/network/bucket/bucket.h"
+#include "common/network/bucket/bucket_url.h"
+#include "common/network/bucket/connection/bucket_connection.h"
 #include "controller/core/recovery/recovered_metadata.h"
 #include "raft/core/voter_set.h"
 #include "raft/storage/snapshot_codec.h"
@@ -56,8 +59,19 @@ ControllerConfig ConfigOfController(int node, const ControlPlane::Options& optio
   return config;
 }
 
+class SimConnection : public bucket::BucketConnection {
+ public:
+  explicit SimConnection(bucket::Bucket& store) : store_(store) {}
+  bucket::Bucket& for_reads() override { return store_; }
+  bucket::Bucket& for_writes() override { return store_; }
+
+ private:
+  bucket::Bucket& store_;
+};
+
 BrokerConfig ConfigOfBroker(int node, const ControlPlane::Options& options) {
   BrokerConfig config;
+  config.bucket.allowed = {"/bucket"};
   config.broker_id = BrokerId(node);
   if (options.racks > 0) config.rack = ControlPlane::RackName(node % options.racks);
   config.listener = EndpointOf(node);
@@ -341,7 +355,11 @@ void ControlPlane::StartBroker(int node) {
              host(node).serving = serving;
            },
        .gate = h.gate,
-       .release = h.release});
+       .release = h.release,
+       .open_bucket = [this](const bucket::BucketUrl&,
+                             bool) -> std::unique_ptr<bucket::BucketConnection> {
+         return std::make_unique<SimConnection>(bucket_);
+       }});
   if (!made.ok()) return Break(NameOf(node) + " does not start: " + Describe(made.status()));
   h.broker = *std::move(made);
   ObserveReplicas(node);

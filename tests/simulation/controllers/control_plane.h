@@ -19,6 +19,7 @@
 #include "common/data/config/balance_config.h"
 #include "common/data/feature/release.h"
 #include "common/data/metadata/image.h"
+#include "common/network/bucket/testing/sim_bucket.h"
 #include "common/network/transport/memory_transport.h"
 #include "common/testing/sim/sim_clock.h"
 #include "common/testing/sim/sim_executor.h"
@@ -48,6 +49,8 @@ class ControlPlane {
  public:
   static constexpr int kControllers = 3;
   static constexpr int kMaxDisks = 3;
+  // The only URL that the brokers allow.
+  static constexpr char kBucketUrl[] = "file:///bucket";
 
   struct Options {
     int brokers = 3;
@@ -112,6 +115,8 @@ class ControlPlane {
   std::vector<std::string> BrokerEndpoints() const;
   SimScheduler& scheduler() { return scheduler_; }
   SimWire& wire() { return *wire_; }
+  // The store that all brokers reach, whatever the URL of the bucket is.
+  bucket::SimBucket& bucket() { return bucket_; }
   AdminWorkload& admin() { return *admin_; }
   client::AdminClient& admin_client() { return *admin_client_; }
 
@@ -280,6 +285,7 @@ class ControlPlane {
   Random disk_random_;
   const Options options_;
   SimScheduler scheduler_;
+  bucket::SimBucket bucket_{scheduler_, random_.Fork("bucket")};
   // Stopped executors to which events in flight still refer.
   std::vector<std::unique_ptr<SimExecutor>> graveyard_;
   SimWire* wire_ = nullptr;

@@ -19,7 +19,7 @@ replication::EpochEnd SimLog::EndOfEpoch(LeaderEpoch epoch) const {
   return found;
 }
 
-void SimLog::BeginReset(Offset, const v1::RememberedProducers&) {
+void SimLog::BeginReset(Offset, const v1::RememberedProducers&, std::optional<LeaderEpoch>) {
   LOG(FATAL) << "the leader has deleted no records";
 }
 

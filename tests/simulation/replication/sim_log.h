@@ -2,6 +2,7 @@
 #define CONCLAVE_TESTS_SIMULATION_REPLICATION_SIM_LOG_H_
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -9,6 +10,8 @@
 #include "broker/replication/leader_replica.h"
 #include "common/base/buffer/buffer.h"
 #include "common/base/random/random.h"
+#include "common/base/types/ids.h"
+#include "conclave/v1/replication.pb.h"
 
 namespace conclave::replication_simulation {
 
@@ -33,7 +36,7 @@ class SimLog : public replication::LeaderLog, public replication::FollowerLog {
   bool needs_full_copy() const override { return false; }
   bool counts_unsynced() const override { return true; }
   Offset first_batch() const override { return Offset(0); }
-  void BeginReset(Offset, const v1::RememberedProducers&) override;
+  void BeginReset(Offset, const v1::RememberedProducers&, std::optional<LeaderEpoch>) override;
   void RemoveBefore(Offset) override {}
   // The cluster simulation tests compaction.
   Offset tombstones_removed_below() const override { return Offset(0); }

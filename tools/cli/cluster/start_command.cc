@@ -8,15 +8,21 @@
 #include <string>
 #include <vector>
 
+#include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/fs/posix_file_system.h"
 #include "common/base/random/entropy.h"
+#include "common/base/types/node_name.h"
+#include "common/network/bucket/bucket_url.h"
+#include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/base/option_checks.h"
+#include "tools/cli/bucket/commands.h"
 #include "tools/cli/cluster/cluster_description.h"
 #include "tools/cli/cluster/commands.h"
+#include "tools/cli/cluster/local_bucket.h"
 #include "tools/cli/cluster/locked_cluster.h"
 #include "tools/cli/cluster/node_control.h"
 #include "tools/cli/cluster/start_options.h"
@@ -122,7 +128,21 @@ int StartNodes(FileSystem& fs, const Globals& globals, const ProgramPaths& progr
   return kDone;
 }
 
+int UseBucket(const Globals& globals, const StartOptions& options, const LocalCluster& cluster) {
+  const auto login = LoginForNodes(globals, cluster);
+  if (!login.ok()) return Report(login.status());
+  const ClusterAccess access{cluster.Endpoints(NodeRole::kBroker), *login};
+  if (!options.restore) return SetBucket(globals, access, options.bucket, std::cout);
+  return RestoreFromBucket(globals, access, {options.bucket, options.rehearse}, std::cout);
+}
+
 int Start(const Globals& globals, const StartOptions& options) {
+  if (!options.bucket.empty()) {
+    if (const auto url = bucket::BucketUrl::Parse(options.bucket); !url.ok())
+      return Report(url.status());
+  }
+  if (options.restore && !ConfirmRestore({options.bucket, options.rehearse, options.yes}))
+    return kRefused;
   PosixFileSystem fs;
   const auto programs = FindPrograms(fs);
   if (!programs.ok()) return Report(programs.status());
@@ -146,10 +166,29 @@ int Start(const Globals& globals, const StartOptions& options) {
   if (made) ReportUnusualPorts(*cluster);
   if (const absl::Status fits = CheckOptionsMatch(*cluster, options); !fits.ok())
     return Report(fits);
+  if (!options.bucket.empty()) {
+    if (const absl::Status allowed = AllowBucket(fs, *cluster, options.bucket); !allowed.ok())
+      return Report(allowed);
+  }
   if (const int code = StartNodes(fs, globals, *programs, *cluster); code != kDone) return code;
+  if (const int code = options.bucket.empty() ? kDone : UseBucket(globals, options, *cluster);
+      code != kDone)
+    return code;
   if (!options.no_console) StartConsoleOrWarn(fs, globals, *cluster);
   ShowCluster(globals, *cluster);
   return kDone;
+}
+
+void AddBucketOptions(Command& start, StartOptions& options) {
+  start
+      .AddOption("--bucket", options.bucket,
+                 "Keep a backup and old records in this bucket, such as file:///tmp/bucket; see "
+                 "'conclave bucket set --help'")
+      ->ValueName("URL");
+  start.AddFlag("--restore", options.restore,
+                "Fill a new cluster from --bucket, and take the bucket from its owner");
+  start.AddFlag("--rehearse", options.rehearse, "With --restore: only read the bucket");
+  start.AddFlag("--yes", options.yes, "With --restore: do not ask for confirmation");
 }
 
 void AddProtectionOptions(Command& start, StartOptions& options) {
@@ -198,11 +237,15 @@ void AddStartCommand(Command& cluster, const Globals& globals, Run& run) {
                      ->Check(HostAddress())
                      ->ShowDefault();
   AddProtectionOptions(*start, *options);
+  AddBucketOptions(*start, *options);
   start->AddFlag("--no-console", options->no_console, "Do not start the web console");
   start->OnParsed([&globals, &run, options, controllers, brokers, data_dirs, host] {
     if (!options->host.starts_with("127.") && !options->secure && !options->insecure) {
       throw WrongUsage("other machines can reach --host " + options->host +
                        ". Add --secure, or add --insecure to let them read and delete everything");
+    }
+    if ((options->restore && options->bucket.empty()) || (options->rehearse && !options->restore)) {
+      throw WrongUsage("--restore needs --bucket, and --rehearse needs both");
     }
     options->host_given = host->count() > 0;
     options->controllers_given = controllers->count() > 0;

@@ -20,6 +20,11 @@ struct StartOptions {
   bool secure = false;
   bool insecure = false;
   bool no_console = false;
+  // The URL of the bucket; empty if there is none.
+  std::string bucket = {};
+  bool restore = false;
+  bool rehearse = false;
+  bool yes = false;
   // True if the command line contains the option.
   bool controllers_given = false;
   bool brokers_given = false;

@@ -16,6 +16,7 @@
 #include "common/data/identity/identity.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
+#include "tools/cli/base/confirmation.h"
 #include "tools/cli/base/time_parser.h"
 #include "tools/cli/quorum/commands.h"
 #include "tools/cli/session/admin_session.h"
@@ -41,15 +42,6 @@ struct AcceptArguments {
 // With JSON output, stdout has nothing but the result.
 std::ostream& Explanations(const Globals& globals) {
   return globals.json() ? std::cerr : std::cout;
-}
-
-bool AskForConfirmation() {
-  std::cout.flush();
-  std::cerr << "Type yes to continue: ";
-  std::string answer;
-  if (std::getline(std::cin, answer) && answer == "yes") return true;
-  std::cerr << "\nNothing was changed. In a script, use --yes.\n";
-  return false;
 }
 
 void PrintDirectory(const StoredMetadata& stored, std::ostream& out) {

@@ -1,0 +1,147 @@
+#ifndef CONCLAVE_BROKER_SERVER_BUCKET_BUCKET_SERVICE_H_
+#define CONCLAVE_BROKER_SERVER_BUCKET_BUCKET_SERVICE_H_
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "broker/server/bucket/bucket_duties.h"
+#include "broker/server/bucket/bucket_reports.h"
+#include "broker/server/bucket/bucket_session.h"
+#include "broker/server/bucket/task_host.h"
+#include "broker/server/bucket/tier_writers.h"
+#include "common/base/executor/executor.h"
+#include "common/base/executor/future.h"
+#include "common/base/random/random.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/data/config/broker_config.h"
+#include "common/data/metadata/image.h"
+#include "common/network/rpc/failover_caller.h"
+#include "common/network/rpc/method.h"
+#include "common/network/rpc/server.h"
+#include "common/network/transport/transport.h"
+#include "conclave/v1/health.pb.h"
+
+namespace conclave::broker {
+
+// Runs all work of a broker for its bucket on one executor, so that no shard ever waits for the
+// store (docs/decisions/0080-tiers-in-the-broker.md).
+//
+// Thread-safe. The references must outlive it, and it must outlive its futures. Destroy it after
+// all executors have stopped.
+class BucketService {
+ public:
+  // The present bucket, for work that runs on the bucket's executor.
+  struct Opened {
+    Opened(std::shared_ptr<BucketSession> opened, const MetadataImage& image,
+           BucketReports& reports, Random random)
+        : id(image.bucket().record().id()),
+          session(std::move(opened)),
+          writers(image, *session, reports, random) {}
+
+    const uint64_t id;
+    const std::shared_ptr<BucketSession> session;
+    TierWriters writers;
+  };
+
+  // Reads end some time after their caller has given up. Changes always run to their end.
+  enum class Kind { kRead, kChange };
+
+  struct Environment {
+    Executor& executor;
+    BucketOpener open;
+    Transport& transport;
+    Random random;
+    // Returns a caller for the active controller, with responses on `executor`. The argument
+    // returns the metadata of this object.
+    std::function<std::unique_ptr<FailoverCaller>(std::function<const MetadataImage&()>)>
+        controllers;
+  };
+
+  BucketService(BrokerId self, ClusterId cluster_id, BucketConfig config, Environment environment);
+
+  void AddMethods(MethodTable& table);
+  // Call this before the shards get the same metadata.
+  void OnMetadata(const MetadataImage& image);
+  void SetConfig(const BucketConfig& config);
+
+  // Calls `work` with an Opened on the bucket's executor, and returns its result on `caller`, which
+  // must be the present executor. `work` must own what it uses. Result must be an absl::Status or
+  // an absl::StatusOr. Fails with STORAGE_ERROR if the bucket with this id cannot be used.
+  template <class Result, class Work>
+  Future<Result> Call(Executor& caller, uint64_t bucket_id, Kind kind, Work work) {
+    const typename Future<Result>::Promise result;
+    auto serve = [this, &caller, bucket_id, kind, result, work = std::move(work),
+                  opened = std::shared_ptr<Opened>()]() mutable -> Future<bool> {
+      const absl::Status usable = Use(bucket_id, opened);
+      std::optional<Result> value;
+      if (usable.ok()) value.emplace(co_await work(*opened));
+      if (!usable.ok()) value.emplace(usable);
+      if (kind == Kind::kRead) NoteRead(StatusOf(*value));
+      caller.Post([result, value = *std::move(value)]() mutable { result.Set(std::move(value)); });
+      co_return true;
+    };
+    Canceller canceller{kind == Kind::kRead ? &tasks_ : nullptr, tasks_.Post(std::move(serve))};
+    Result value = co_await result.future();
+    canceller.tasks = nullptr;
+    co_return value;
+  }
+
+  // Returns what the broker knew at most a second ago; nullopt if the cluster has no bucket.
+  std::optional<v1::BucketReport> Report() const;
+
+ private:
+  struct Canceller {
+    ~Canceller();
+
+    TaskHost* tasks;
+    TaskHost::Id task;
+  };
+
+  static absl::Status StatusOf(const absl::Status& status) { return status; }
+  template <class T>
+  static absl::Status StatusOf(const absl::StatusOr<T>& value) {
+    return value.status();
+  }
+
+  // Adds a method whose handler is a coroutine.
+  template <class Request, class Response, class Handle>
+  void AddMethod(MethodTable& table, const Method<Request, Response>& method, Handle handle);
+  absl::StatusOr<std::shared_ptr<BucketSession>> OpenSession(const std::string& url, bool is_new);
+  absl::Status Use(uint64_t bucket_id, std::shared_ptr<Opened>& opened) const;
+  void NoteRead(const absl::Status& result);
+  void FollowMetadata();
+  void EverySecond();
+  void PublishReport();
+
+  const BrokerId self_;
+  const ClusterId cluster_id_;
+  BucketConfig config_;
+  Environment environment_;
+  Executor& executor_;
+  MetadataImage image_;
+  const std::unique_ptr<FailoverCaller> controllers_;
+  BucketReports reports_;
+
+  // The id of the bucket that the broker has last tried to open, and the result.
+  uint64_t bucket_id_ = 0;
+  absl::StatusOr<std::shared_ptr<Opened>> opened_;
+  std::unique_ptr<BucketDuties> duties_;
+  absl::Status read_error_;
+  MonotonicTime read_error_at_;
+  bool is_ticking_ = false;
+  TaskHost tasks_;
+
+  mutable Mutex mutex_;
+  std::optional<v1::BucketReport> report_ ABSL_GUARDED_BY(mutex_);
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_BUCKET_BUCKET_SERVICE_H_

@@ -1,0 +1,69 @@
+#ifndef CONCLAVE_BROKER_SERVER_BUCKET_BUCKET_SETUP_H_
+#define CONCLAVE_BROKER_SERVER_BUCKET_BUCKET_SETUP_H_
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "broker/server/bucket/bucket_reports.h"
+#include "broker/server/bucket/bucket_session.h"
+#include "common/base/executor/executor.h"
+#include "common/base/executor/future.h"
+#include "common/base/random/random.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/image.h"
+#include "common/network/bucket/bucket_client.h"
+#include "common/network/transport/transport.h"
+#include "conclave/v1/bucket.pb.h"
+
+namespace conclave::broker {
+
+// Serves one request that gives the cluster a bucket, or restores the cluster from one.
+//
+// Not thread-safe; use it on the bucket's executor. The references must outlive it, and it must
+// outlive its futures.
+class BucketSetup {
+ public:
+  struct Environment {
+    BrokerId self;
+    // The present metadata.
+    const MetadataImage& image;
+    BucketReports& reports;
+    Transport& transport;
+    Executor& executor;
+    // See BucketSession::Open().
+    std::function<absl::StatusOr<std::shared_ptr<BucketSession>>(const std::string& url,
+                                                                 bool is_new)>
+        open;
+  };
+
+  BucketSetup(Environment environment, Random random)
+      : environment_(std::move(environment)), random_(random) {}
+
+  Future<absl::StatusOr<v1::SetBucketResponse>> Set(v1::SetBucketRequest request);
+  Future<absl::StatusOr<v1::ProbeBucketResponse>> Probe(v1::ProbeBucketRequest request);
+  // Opens the session of this request, which this object owns. Call it at most once.
+  absl::StatusOr<BucketSession*> Open(const std::string& url, bool is_new = false);
+
+ private:
+  bucket::BucketClient& client() { return session_->uploads(); }
+  std::string NewProbeName();
+  absl::Status CheckCluster(const v1::SetBucketRequest& request) const;
+  // Lets all active brokers try the bucket.
+  Future<absl::Status> ProbeOnAllBrokers(std::string url, bool may_write);
+  // Both return the number of the bucket's owner afterwards.
+  Future<absl::StatusOr<int32_t>> ClaimUnused(std::string url);
+  Future<absl::StatusOr<int32_t>> ClaimForRestore(std::string url, bool is_rehearsal);
+
+  Environment environment_;
+  Random random_;
+  std::shared_ptr<BucketSession> session_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_BUCKET_BUCKET_SETUP_H_

@@ -1,0 +1,51 @@
+#include "broker/server/bucket/metadata_uploader.h"
+
+#include <utility>
+
+#include "broker/server/bucket/tier_writers.h"
+#include "broker/server/bucket/upload_lag.h"
+#include "broker/tier/metadata_backups.h"
+#include "common/base/clock/clock.h"
+#include "common/base/error/coroutine_macros.h"
+#include "common/data/tier/metadata_backup.h"
+#include "conclave/v1/tier_records.pb.h"
+
+namespace conclave::broker {
+
+Future<absl::Status> MetadataUploader::Update(Duration interval) {
+  const Clock& clock = client_.executor().clock();
+  const LogIndex index = image_.position().index;
+  const int64_t flushes = image_.bucket().record().flushes();
+  if (flushes == flushes_ && (index == compared_index_ || clock.Now() < next_comparison_))
+    co_return absl::OkStatus();
+  // A topic should be in the backup long before its first records are.
+  next_comparison_ = clock.Now() + interval / 16;
+  v1::MetadataBackup backup = BackupOf(image_);
+  std::string bytes = backup.SerializeAsString();
+  if (bytes != stored_ || flushes != flushes_) {
+    if (!waiting_since_) waiting_since_ = clock.Now();
+    // After an error, the bucket may have either backup.
+    stored_.clear();
+    backup.set_written_unix_ms(clock.WallNow().unix_millis());
+    CO_RETURN_IF_ERROR(
+        co_await tier::StoreMetadataBackup(client_, OwnerIn(image_), index, backup, random_));
+    purged_topics_.clear();
+    for (const std::string& id : backup.topics_to_purge())
+      purged_topics_.insert(*TopicId::FromBytes(id));
+  }
+  stored_ = std::move(bytes);
+  flushes_ = flushes;
+  compared_index_ = index;
+  waiting_since_.reset();
+  co_return absl::OkStatus();
+}
+
+v1::UploadReport MetadataUploader::Report(Duration interval) const {
+  v1::UploadReport report;
+  report.set_flushes(flushes_);
+  report.set_flushed(flushes_ < 0 ? 0 : 1);
+  if (waiting_since_) AddLag(client_.executor().clock().Now() - *waiting_since_, interval, report);
+  return report;
+}
+
+}  // namespace conclave::broker

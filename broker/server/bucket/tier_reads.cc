@@ -1,0 +1,78 @@
+#include "broker/server/bucket/tier_reads.h"
+
+#include <algorithm>
+
+#include "absl/status/status.h"
+#include "absl/strings/str_cat.h"
+#include "common/base/error/coroutine_macros.h"
+#include "common/base/error/error.h"
+#include "common/data/record/batch_header.h"
+#include "conclave/v1/errors.pb.h"
+
+namespace conclave::broker {
+namespace {
+
+absl::Status AsReadError(const absl::Status& status) {
+  return MakeError(
+      v1::STORAGE_ERROR,
+      absl::StrCat("the records are in the bucket, and the broker cannot read them now: ",
+                   status.message()));
+}
+
+Future<tier::TierReader::Found> Search(const tier::TierReader reader, Offset start,
+                                       v1::ListOffsetsPartition asked) {
+  if (asked.spec() == v1::OFFSET_SPEC_MAX_TIMESTAMP) co_return co_await reader.FindMaxTimestamp();
+  if (asked.spec() != v1::OFFSET_SPEC_BATCH)
+    co_return co_await reader.FindTimestamp(asked.timestamp_ms());
+  CO_ASSIGN_OR_RETURN(
+      const tier::TierRead found,
+      co_await reader.Read(std::max(start, Offset(asked.offset())), /*max_bytes=*/1));
+  co_return StartOfFirstBatch(found.read.batches);
+}
+
+Future<absl::StatusOr<tier::TierRead>> ReadWith(const tier::TierReader reader, Offset from,
+                                                size_t max_bytes) {
+  co_return co_await reader.Read(from, max_bytes);
+}
+
+}  // namespace
+
+Future<absl::StatusOr<tier::TierRead>> ReadTier(BucketService& bucket, Executor& caller,
+                                                uint64_t bucket_id, PartitionId id,
+                                                v1::TierPointer pointer, Offset from,
+                                                size_t max_bytes) {
+  auto read = co_await bucket.Call<absl::StatusOr<tier::TierRead>>(
+      caller, bucket_id, BucketService::Kind::kRead,
+      [id, pointer, from, max_bytes](BucketService::Opened& opened) {
+        return ReadWith(tier::TierReader({opened.session->read_cache(), id, pointer}), from,
+                        max_bytes);
+      });
+  if (!read.ok()) co_return AsReadError(read.status());
+  co_return read;
+}
+
+Future<tier::TierReader::Found> SearchTier(BucketService& bucket, Executor& caller,
+                                           uint64_t bucket_id, PartitionId id,
+                                           v1::TierPointer pointer,
+                                           v1::ListOffsetsPartition asked) {
+  auto found = co_await bucket.Call<tier::TierReader::Found>(
+      caller, bucket_id, BucketService::Kind::kRead,
+      [id, pointer, asked](BucketService::Opened& opened) {
+        return Search(tier::TierReader({opened.session->read_cache(), id, pointer}),
+                      Offset(pointer.log_start()), asked);
+      });
+  if (!found.ok()) co_return AsReadError(found.status());
+  co_return found;
+}
+
+std::optional<log::TimestampedOffset> StartOfFirstBatch(const Buffer& batches) {
+  const auto header = ParseBatchHeader(batches, 0);
+  if (!header) return std::nullopt;
+  // A batch that compaction has emptied keeps only its greatest timestamp.
+  const bool has_first = header->count > 0 && !header->is_log_append_time();
+  return log::TimestampedOffset{header->base_offset,
+                                has_first ? header->base_timestamp_ms : header->max_timestamp_ms,
+                                header->leader_epoch};
+}
+
+}  // namespace conclave::broker

@@ -1,0 +1,42 @@
+#ifndef CONCLAVE_BROKER_SERVER_BUCKET_TIER_READS_H_
+#define CONCLAVE_BROKER_SERVER_BUCKET_TIER_READS_H_
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+
+#include "absl/status/statusor.h"
+#include "broker/log/segments/timestamp_search.h"
+#include "broker/server/bucket/bucket_service.h"
+#include "broker/tier/tier_reader.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/executor/executor.h"
+#include "common/base/executor/future.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/partition.h"
+#include "conclave/v1/fetch.pb.h"
+#include "conclave/v1/metadata_records.pb.h"
+
+namespace conclave::broker {
+
+// These functions read a tier for a shard, which runs on `caller`. Every error has the code
+// STORAGE_ERROR, so that clients retry and never reset their offsets. `bucket` must outlive the
+// future.
+
+// See TierReader::Read().
+Future<absl::StatusOr<tier::TierRead>> ReadTier(BucketService& bucket, Executor& caller,
+                                                uint64_t bucket_id, PartitionId id,
+                                                v1::TierPointer pointer, Offset from,
+                                                size_t max_bytes);
+
+// Answers a lookup by time, of the greatest timestamp, or of a batch.
+Future<tier::TierReader::Found> SearchTier(BucketService& bucket, Executor& caller,
+                                           uint64_t bucket_id, PartitionId id,
+                                           v1::TierPointer pointer, v1::ListOffsetsPartition asked);
+
+// Returns the start of the first batch, with its timestamp; nullopt if there is no batch.
+std::optional<log::TimestampedOffset> StartOfFirstBatch(const Buffer& batches);
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_BUCKET_TIER_READS_H_

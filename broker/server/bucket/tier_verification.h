@@ -1,0 +1,20 @@
+#ifndef CONCLAVE_BROKER_SERVER_BUCKET_TIER_VERIFICATION_H_
+#define CONCLAVE_BROKER_SERVER_BUCKET_TIER_VERIFICATION_H_
+
+#include "absl/status/statusor.h"
+#include "broker/server/bucket/bucket_session.h"
+#include "common/base/executor/future.h"
+#include "common/data/metadata/image.h"
+#include "conclave/v1/bucket.pb.h"
+
+namespace conclave::broker {
+
+// Serves a VerifyBucketRequest with the pointers of `image`. `session` must outlive the future. It
+// must be new, because a cache would hide damage.
+Future<absl::StatusOr<v1::VerifyBucketResponse>> VerifyTiers(MetadataImage image,
+                                                             absl::StatusOr<BucketSession*> session,
+                                                             v1::VerifyBucketRequest request);
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_BUCKET_TIER_VERIFICATION_H_

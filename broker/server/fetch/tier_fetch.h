@@ -1,0 +1,65 @@
+#ifndef CONCLAVE_BROKER_SERVER_FETCH_TIER_FETCH_H_
+#define CONCLAVE_BROKER_SERVER_FETCH_TIER_FETCH_H_
+
+#include <cstddef>
+#include <functional>
+#include <optional>
+#include <utility>
+
+#include "absl/status/statusor.h"
+#include "broker/log/derived/aborted_transactions.h"
+#include "broker/log/log_reader.h"
+#include "broker/partition/reads/read_scheduler.h"
+#include "broker/partition/replica/replica.h"
+#include "broker/server/fetch/fetch_context.h"
+#include "broker/server/fetch/partition_read.h"
+#include "common/base/executor/executor.h"
+#include "common/base/executor/future.h"
+#include "common/base/executor/lifetime.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+
+namespace conclave::broker {
+
+// One read of a fetch from the bucket. The fetch waits for it only a short time, so that a slow
+// bucket does not delay the other partitions of the fetch. A late read only fills the broker's
+// cache, and holds no memory of the fetch.
+//
+// Not thread-safe; use it on the shard's executor. Destroying it cancels the read.
+class TierFetch {
+ public:
+  static constexpr Duration kPatience = Duration::Milliseconds(100);
+
+  // Runs on a worker, and must own everything that it uses.
+  using Convert = std::function<PartitionRead(log::LogRead, const log::AbortedTransactions&)>;
+
+  // Calls `on_change` in a later task when the read is done, and when it becomes late. That call
+  // may destroy this object. The read never becomes late if `patience` is nullopt. `context` must
+  // outlive this object.
+  TierFetch(const FetchContext& context, ReadClient client, const Replica& replica, Offset from,
+            size_t max_bytes, std::optional<Duration> patience, Convert convert,
+            std::function<void()> on_change);
+  ~TierFetch();
+
+  bool is_late() const { return is_late_; }
+  bool is_done() const { return result_.has_value(); }
+  // Call this once, when is_done(). The result of a late read has no records.
+  absl::StatusOr<PartitionRead> Take() { return *std::move(result_); }
+
+ private:
+  Future<absl::StatusOr<PartitionRead>> Read(ReadClient client, const Replica& replica, Offset from,
+                                             size_t max_bytes, Convert convert);
+  void Notify() { std::function<void()>{on_change_}(); }
+
+  const FetchContext& context_;
+  const std::function<void()> on_change_;
+  bool is_late_ = false;
+  std::optional<TimerId> timer_;
+  std::optional<absl::StatusOr<PartitionRead>> result_;
+  Future<absl::StatusOr<PartitionRead>> read_;
+  Lifetime lifetime_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_FETCH_TIER_FETCH_H_

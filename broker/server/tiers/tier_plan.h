@@ -1,0 +1,60 @@
+#ifndef CONCLAVE_BROKER_SERVER_TIERS_TIER_PLAN_H_
+#define CONCLAVE_BROKER_SERVER_TIERS_TIER_PLAN_H_
+
+#include <cstdint>
+
+#include "broker/tier/retention.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/data/config/topic_config.h"
+#include "common/data/metadata/partition_tier.h"
+
+namespace conclave::broker {
+
+// What a leader knows about its log when it decides what to do with the tier.
+struct LogFacts {
+  Offset local_start = {};
+  // The last stable offset. Only records below it are uploaded.
+  Offset stable = {};
+  Offset tombstones_removed_below = {};
+  // See Replica::requested_start() and IsLogStartMoving().
+  Offset requested_start = {};
+  bool is_log_start_moving = false;
+  // The size of the log, and of its segments that have no uploaded records.
+  uint64_t size_bytes = 0;
+  uint64_t local_only_bytes = 0;
+};
+
+// The next change of a tier.
+struct TierStep {
+  enum class Kind {
+    kNothing,
+    // The leader uploads records after the end of the tier.
+    kUpload,
+    // The leader applies `retention`.
+    kExpire,
+    // The leader replaces the tier by its whole log, as a backup.
+    kReplaceBackup,
+    // The leader replaces a backup by an empty tier, because the topic is not compacted any more.
+    kDropBackup,
+  };
+
+  Kind kind = Kind::kNothing;
+  tier::Retention retention = {};
+};
+
+// Returns the offset below which the bucket has what the tier's mode asks for.
+Offset UploadedFor(const PartitionTier& tier);
+
+// Returns what the settings of a topic let expire in its tier.
+tier::Retention RetentionOf(const TopicConfig& config, const LogFacts& log, WallTime now);
+
+// Decides the next change. `limits` comes from RetentionOf(), or is empty if the settings must not
+// be applied. If both an upload and retention are due, `prefers_upload` chooses, so that one that
+// keeps failing does not block the other.
+TierStep NextTierStep(const PartitionTier& tier, const LogFacts& log, const tier::Retention& limits,
+                      bool is_upload_due, bool prefers_upload);
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_TIERS_TIER_PLAN_H_

@@ -1,0 +1,57 @@
+#include "common/data/metadata/bucket_state.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <utility>
+
+namespace conclave {
+
+const v1::TierPointer& BucketState::PointerOf(const PartitionId& id) const {
+  const auto topic = tiers_->find(id.topic);
+  const auto index = static_cast<size_t>(id.index.value());
+  if (topic == tiers_->end() || index >= topic->second->size())
+    return v1::TierPointer::default_instance();
+  return (*topic->second)[index].message;
+}
+
+void BucketState::ForEachTier(
+    const std::function<void(const PartitionId&, const v1::TierPointer&)>& visit) const {
+  for (const auto& [topic, pointers] : *tiers_) {
+    for (size_t i = 0; i < pointers->size(); ++i) {
+      const v1::TierPointer& pointer = (*pointers)[i].message;
+      if (pointer.owner() != 0) visit({topic, PartitionIndex(static_cast<int32_t>(i))}, pointer);
+    }
+  }
+}
+
+void BucketState::SetRecord(v1::BucketRecord record) {
+  if (record.id() != this->record().id()) tiers_ = {};
+  record_.Edit().message = std::move(record);
+}
+
+void BucketState::SetPointer(const PartitionId& id, v1::TierPointer pointer) {
+  Pointers& pointers = tiers_.Edit()[id.topic].Edit();
+  const auto index = static_cast<size_t>(id.index.value());
+  while (pointers.size() <= index) pointers.push_back({});
+  pointers.Edit(index).message = std::move(pointer);
+}
+
+void BucketState::PurgeTopic(TopicId topic) {
+  tiers_.Edit().erase(topic);
+  record_.Edit().message.add_topics_to_purge(topic.ToBytes());
+}
+
+bool ChangesTiers(const v1::BucketRecord& before, const v1::BucketRecord& after) {
+  return before.id() != after.id() || before.owner() != after.owner() ||
+         before.is_restoring() != after.is_restoring();
+}
+
+v1::TierRecord ToTierRecord(const PartitionId& id, const v1::TierPointer& pointer) {
+  v1::TierRecord record;
+  record.set_topic_id(id.topic.ToBytes());
+  record.set_partition(id.index.value());
+  *record.mutable_pointer() = pointer;
+  return record;
+}
+
+}  // namespace conclave

@@ -1,0 +1,60 @@
+#ifndef CONCLAVE_COMMON_DATA_METADATA_BUCKET_STATE_H_
+#define CONCLAVE_COMMON_DATA_METADATA_BUCKET_STATE_H_
+
+#include <functional>
+#include <map>
+
+#include "common/base/types/ids.h"
+#include "common/data/metadata/copy_on_write.h"
+#include "common/data/metadata/copy_on_write_vector.h"
+#include "common/data/metadata/partition.h"
+#include "conclave/v1/metadata_records.pb.h"
+
+namespace conclave {
+
+// What the metadata says about the bucket of the cluster, and about the tiers of partitions in it
+// (docs/decisions/0079-records-in-a-bucket.md). Copies are cheap, and follow the rules of
+// CopyOnWrite.
+class BucketState {
+ public:
+  bool is_set() const { return !record().url().empty(); }
+  const v1::BucketRecord& record() const { return record_->message; }
+
+  // Returns an empty pointer, whose owner is 0, if the partition has no tier.
+  const v1::TierPointer& PointerOf(const PartitionId& id) const;
+  // Returns true if a partition of the topic has a pointer.
+  bool HasTier(TopicId topic) const { return tiers_->contains(topic); }
+  // Calls `visit` for all pointers that are not empty, in the order of the partitions.
+  void ForEachTier(
+      const std::function<void(const PartitionId&, const v1::TierPointer&)>& visit) const;
+
+  // Removes all pointers if the record is for another bucket.
+  void SetRecord(v1::BucketRecord record);
+  void SetPointer(const PartitionId& id, v1::TierPointer pointer);
+  // Removes the pointers of a topic, and notes that its objects must be deleted.
+  void PurgeTopic(TopicId topic);
+
+  friend bool operator==(const BucketState&, const BucketState&) = default;
+
+ private:
+  template <class Message>
+  struct Comparable {
+    Message message;
+    bool operator==(const Comparable& other) const {
+      return message.SerializeAsString() == other.message.SerializeAsString();
+    }
+  };
+  using Pointers = CopyOnWriteVector<Comparable<v1::TierPointer>>;
+
+  CopyOnWrite<Comparable<v1::BucketRecord>> record_;
+  CopyOnWrite<std::map<TopicId, CopyOnWrite<Pointers>>> tiers_;
+};
+
+// Returns true if the change from `before` to `after` can change a PartitionTier.
+bool ChangesTiers(const v1::BucketRecord& before, const v1::BucketRecord& after);
+
+v1::TierRecord ToTierRecord(const PartitionId& id, const v1::TierPointer& pointer);
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_DATA_METADATA_BUCKET_STATE_H_

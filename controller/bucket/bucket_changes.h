@@ -1,0 +1,34 @@
+#ifndef CONCLAVE_CONTROLLER_BUCKET_BUCKET_CHANGES_H_
+#define CONCLAVE_CONTROLLER_BUCKET_BUCKET_CHANGES_H_
+
+#include "absl/status/statusor.h"
+#include "common/data/metadata/image.h"
+#include "conclave/v1/bucket.pb.h"
+#include "controller/core/base/change.h"
+#include "controller/core/base/replica_reports.h"
+
+namespace conclave::controller {
+
+// The controller's rules for the bucket of the cluster
+// (docs/decisions/0080-tiers-in-the-broker.md). The controller never talks to the store. Brokers do
+// that, and report the results.
+
+// Replaces the pointers to tiers. Each proposal gets its own result; see CheckTierCommit().
+absl::StatusOr<Change<v1::CommitTiersResponse>> CommitTiers(const MetadataImage& image,
+                                                            const v1::CommitTiersRequest& request,
+                                                            Now now);
+
+// Stores a new bucket, a new owner number, a restore, or the end of purges. A repeated request
+// changes nothing.
+absl::StatusOr<Change<v1::ReportBucketResponse>> ReportBucket(
+    const MetadataImage& image, const ReplicaReports& reports,
+    const v1::ReportBucketRequest& request, Now now);
+
+// Begins a flush, or removes the bucket from the cluster.
+absl::StatusOr<Change<v1::AlterBucketResponse>> AlterBucket(const MetadataImage& image,
+                                                            const v1::AlterBucketRequest& request,
+                                                            Now now);
+
+}  // namespace conclave::controller
+
+#endif  // CONCLAVE_CONTROLLER_BUCKET_BUCKET_CHANGES_H_

@@ -1,0 +1,82 @@
+#include "controller/bucket/bucket_changes.h"
+
+#include "absl/status/statusor.h"
+#include "common/base/error/error.h"
+#include "common/base/types/ids.h"
+#include "common/data/feature/release.h"
+#include "common/data/metadata/image.h"
+#include "common/data/metadata/partition_tier.h"
+#include "conclave/v1/bucket.pb.h"
+#include "conclave/v1/errors.pb.h"
+#include "conclave/v1/metadata_records.pb.h"
+#include "controller/core/base/change.h"
+#include "controller/core/base/replica_reports.h"
+#include "gtest/gtest.h"
+
+namespace conclave::controller {
+namespace {
+
+class BucketChangesTest : public ::testing::Test {
+ protected:
+  BucketChangesTest() {
+    v1::MetadataBatch batch;
+    batch.add_records()->mutable_cluster()->set_cluster_id(ClusterId::FromRandom(1, 2).ToBytes());
+    v1::FeatureLevelRecord& level = *batch.add_records()->mutable_feature_level();
+    level.set_feature_level(kTierLevel);
+    level.set_required_level(kTierLevel);
+    Apply({batch});
+    v1::BucketRecord& bucket = *request_.mutable_bucket();
+    bucket.set_url("file:///bucket");
+    bucket.set_id(7);
+    bucket.set_owner(1);
+    bucket.set_quorum_id(image_.history().quorum.ToBytes());
+  }
+
+  void Apply(const Batches& batches) {
+    for (const v1::MetadataBatch& batch : batches)
+      ASSERT_TRUE(image_.Apply({image_.position().index + 1, Term(1)}, batch).ok());
+  }
+  absl::StatusOr<Batches> Report() {
+    const auto change = ReportBucket(image_, reports_, request_, {});
+    if (!change.ok()) return change.status();
+    return change->batches;
+  }
+
+  MetadataImage image_;
+  ReplicaReports reports_;
+  v1::ReportBucketRequest request_;
+};
+
+TEST_F(BucketChangesTest, AClusterGetsOneBucketOnce) {
+  Apply(*Report());
+  EXPECT_EQ(BucketOwnerOf(image_), 1);
+  EXPECT_TRUE(Report()->empty());
+  request_.mutable_bucket()->set_id(8);
+  EXPECT_EQ(ErrorCodeOf(Report().status()), v1::POLICY_VIOLATION);
+}
+
+TEST_F(BucketChangesTest, RefusesCommitsForAnotherBucket) {
+  Apply(*Report());
+  v1::CommitTiersRequest commits;
+  commits.set_bucket_id(8);
+  commits.add_proposals();
+  EXPECT_EQ(ErrorCodeOf(CommitTiers(image_, commits, {}).status()), v1::INVALID_UPDATE_VERSION);
+  commits.set_bucket_id(7);
+  EXPECT_EQ(CommitTiers(image_, commits, {})->response.results(0).code(), v1::FENCED_LEADER_EPOCH);
+}
+
+TEST_F(BucketChangesTest, AnInterruptedRestoreWritesNothingAndCanBeRepeated) {
+  request_.mutable_bucket()->set_owner(2);
+  request_.mutable_backup()->set_next_producer_id(5);
+  Batches batches = *Report();
+  batches.pop_back();
+  Apply(batches);
+  EXPECT_EQ(BucketOwnerOf(image_), 0);
+  Apply(*Report());
+  EXPECT_EQ(BucketOwnerOf(image_), 2);
+  EXPECT_GT(image_.next_producer_id(), ProducerId(5));
+  EXPECT_TRUE(Report()->empty());
+}
+
+}  // namespace
+}  // namespace conclave::controller

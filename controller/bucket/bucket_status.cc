@@ -1,0 +1,160 @@
+#include "controller/bucket/bucket_status.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "common/base/types/ids.h"
+#include "common/data/config/topic_config.h"
+#include "common/data/metadata/offsets_topic.h"
+#include "common/data/metadata/partition.h"
+#include "common/data/metadata/partition_tier.h"
+#include "common/data/metadata/topic.h"
+#include "conclave/v1/metadata_records.pb.h"
+
+namespace conclave::controller {
+namespace {
+
+v1::HealthFinding BucketFinding(v1::HealthProblem problem, std::string what, std::string cause,
+                                std::string next_step) {
+  v1::HealthFinding finding;
+  finding.set_problem(problem);
+  finding.set_what(std::move(what));
+  finding.set_cause(std::move(cause));
+  finding.set_next_step(std::move(next_step));
+  return finding;
+}
+
+std::optional<v1::HealthFinding> FindUnusedBucket(const MetadataImage& image) {
+  const v1::BucketRecord& bucket = image.bucket().record();
+  if (bucket.is_restoring()) {
+    return BucketFinding(
+        v1::HEALTH_PROBLEM_BUCKET_UNUSED, "No partition is served.",
+        "A restore from the bucket has not finished.",
+        "If its command has ended, repeat 'conclave bucket restore' with the same URL.");
+  }
+  std::optional<v1::HealthFinding> finding;
+  if (bucket.is_rehearsal()) {
+    finding = BucketFinding(v1::HEALTH_PROBLEM_BUCKET_UNUSED, "New records have no backup.",
+                            "This cluster only rehearses a restore.",
+                            "Remove the cluster after the rehearsal.");
+  }
+  for (auto topic = image.topics().begin();
+       !image.bucket().is_set() && !finding && topic != image.topics().end(); ++topic) {
+    if (topic->second->deletion || !AsksForUploads(topic->second->configs)) continue;
+    finding =
+        BucketFinding(v1::HEALTH_PROBLEM_BUCKET_UNUSED,
+                      absl::StrCat("Topics such as ", topic->second->name,
+                                   " have remote.storage.enable=true, but are not uploaded."),
+                      "The cluster has no bucket.", "Give it one with 'conclave bucket set URL'.");
+  }
+  if (finding) finding->set_is_warning(true);
+  return finding;
+}
+
+std::optional<v1::HealthFinding> FindProblemOfBroker(BrokerId id, const v1::BucketReport& report) {
+  std::string cause = report.problem();
+  int loading = 0;
+  int64_t lag_ms = report.metadata().is_behind() ? report.metadata().lag_ms() : 0;
+  for (const v1::UploadReport& shard : report.uploads()) {
+    if (cause.empty()) cause = shard.failure();
+    if (shard.is_behind()) lag_ms = std::max(lag_ms, shard.lag_ms());
+    loading += shard.loading();
+  }
+  const std::string broker = absl::StrCat("Broker ", id.value());
+  const std::string unserved = absl::StrCat(" does not serve ", loading, " of its partitions yet.");
+  if (!cause.empty()) {
+    return BucketFinding(v1::HEALTH_PROBLEM_BUCKET_FAILS,
+                         broker + (loading > 0 ? unserved : " cannot use the bucket."), cause,
+                         "Repair the access to the bucket; see docs/bucket.md. Until then, the "
+                         "disks keep all records that are not uploaded.");
+  }
+  if (loading > 0) {
+    return BucketFinding(v1::HEALTH_PROBLEM_BUCKET_BEHIND, broker + unserved,
+                         "It is loading them from the bucket.", "Wait until it has finished.");
+  }
+  if (lag_ms == 0) return std::nullopt;
+  v1::HealthFinding finding = BucketFinding(
+      v1::HEALTH_PROBLEM_BUCKET_BEHIND,
+      absl::StrCat(broker, " has waited ", lag_ms / 1000, " s to upload some records."),
+      "Its uploads are slower than its producers, or a topic with many records has just become "
+      "tiered.",
+      "Watch the lag in 'conclave bucket status'. If it grows, check the bandwidth to the store.");
+  finding.set_is_warning(true);
+  return finding;
+}
+
+v1::BucketTopic DescribeBucketTopic(const MetadataImage& image, const Topic& topic) {
+  v1::BucketTopic described;
+  described.set_name(topic.name);
+  for (int32_t i = 0; i < static_cast<int32_t>(topic.partitions.size()); ++i) {
+    const PartitionTier tier = PartitionTier::Of(image, topic, PartitionIndex(i));
+    described.set_bytes(described.bytes() + tier.pointer.record_bytes());
+    if (tier.mode == TierMode::kNone && tier.HasRecords())
+      described.set_use(v1::BucketTopic::DRAINING);
+    if (tier.mode != TierMode::kNone)
+      described.set_use(tier.mode == TierMode::kTiered ? v1::BucketTopic::TIERED
+                                                       : v1::BucketTopic::BACKUP);
+  }
+  return described;
+}
+
+// A partition without a leader, or with a leader that has not answered, counts as not flushed.
+int32_t CountUnflushed(const MetadataImage& image, const v1::GetBucketResponse& status) {
+  std::map<int32_t, int32_t> expected;
+  for (const auto& [id, topic] : image.topics()) {
+    if (TierModeOf(image, *topic) == TierMode::kNone) continue;
+    for (const Partition& partition : topic->partitions) ++expected[partition.leader.value()];
+  }
+  const int64_t flushes = image.bucket().record().flushes();
+  bool has_metadata = false;
+  for (const auto& [broker, report] : status.brokers()) {
+    has_metadata =
+        has_metadata || (report.metadata().flushed() > 0 && report.metadata().flushes() >= flushes);
+    for (const v1::UploadReport& shard : report.uploads())
+      expected[broker] -= shard.flushes() >= flushes ? shard.flushed() : 0;
+  }
+  int32_t unflushed = has_metadata ? 0 : 1;
+  for (const auto& [broker, missing] : expected) unflushed += std::max(missing, 0);
+  return unflushed;
+}
+
+}  // namespace
+
+std::vector<v1::HealthFinding> FindBucketProblems(const MetadataImage& image,
+                                                  const BrokerAnswers& brokers) {
+  std::vector<v1::HealthFinding> findings;
+  if (auto unused = FindUnusedBucket(image)) findings.push_back(*std::move(unused));
+  for (const auto& [id, answer] : brokers) {
+    auto finding = answer.ok() && image.bucket().is_set()
+                       ? FindProblemOfBroker(id, answer->bucket())
+                       : std::nullopt;
+    if (finding) findings.emplace_back(*std::move(finding)).set_broker_id(id.value());
+  }
+  return findings;
+}
+
+v1::GetBucketResponse DescribeBucket(const MetadataImage& image, const BrokerAnswers& brokers) {
+  v1::GetBucketResponse status;
+  for (v1::HealthFinding& finding : FindBucketProblems(image, brokers))
+    *status.add_findings() = std::move(finding);
+  if (!image.bucket().is_set()) return status;
+  *status.mutable_bucket() = image.bucket().record();
+  std::map<std::string, const Topic*> topics;
+  for (const auto& [id, topic] : image.topics()) {
+    if (!topic->deletion && topic->name != kTransactionStateTopic) topics[topic->name] = &*topic;
+  }
+  for (const auto& [name, topic] : topics)
+    *status.add_topics() = DescribeBucketTopic(image, *topic);
+  for (const auto& [id, answer] : brokers) {
+    if (answer.ok()) (*status.mutable_brokers())[id.value()] = answer->bucket();
+  }
+  status.set_unflushed(CountUnflushed(image, status));
+  return status;
+}
+
+}  // namespace conclave::controller

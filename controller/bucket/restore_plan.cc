@@ -1,0 +1,177 @@
+#include "controller/bucket/restore_plan.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/producer_id_ranges.h"
+#include "common/data/feature/level_gate.h"
+#include "common/data/metadata/acl.h"
+#include "common/data/metadata/acl_set.h"
+#include "common/data/metadata/history_mark.h"
+#include "common/data/metadata/topic_name.h"
+#include "common/data/tier/metadata_backup.h"
+#include "conclave/v1/admin.pb.h"
+#include "conclave/v1/errors.pb.h"
+#include "conclave/v1/security_records.pb.h"
+#include "controller/core/base/batch_builder.h"
+#include "controller/core/base/producer_ids.h"
+#include "controller/core/topics/topic_creation.h"
+
+namespace conclave::controller {
+namespace {
+
+// One batch creates topics with about this many partitions.
+constexpr int kPartitionsPerBatch = 1000;
+
+// The old cluster may have had elections, and even a recovery, after its last backup.
+absl::StatusOr<int32_t> FirstLeaderEpoch(const v1::ReportBucketRequest& request) {
+  int32_t last = 0;
+  for (const v1::TopicBackup& topic : request.backup().topics())
+    last = std::max(last, topic.leader_epoch());
+  for (const v1::TierRecord& tier : request.tiers())
+    last = std::max(last, tier.pointer().end_epoch());
+  if (last > INT32_MAX - 4 * kRecoveryEpochStep)
+    return MakeError(v1::INVALID_REQUEST,
+                     "the leader epochs of the backup are too large for a restore");
+  return (last / kRecoveryEpochStep + 2) * kRecoveryEpochStep + 1;
+}
+
+v1::NewTopic NewTopicFor(const MetadataImage& image, const v1::TopicBackup& backup) {
+  v1::NewTopic topic;
+  topic.set_name(backup.topic().name());
+  topic.set_topic_id(backup.topic().topic_id());
+  topic.set_partitions(backup.partitions());
+  topic.set_replication_factor(RestoredReplicationFactor(image, backup));
+  for (const v1::ConfigRecord& config : backup.configs())
+    (*topic.mutable_configs())[config.key()] = config.value();
+  return topic;
+}
+
+}  // namespace
+
+absl::Status RestorePlan::Add(Batches batches) {
+  for (v1::MetadataBatch& batch : batches) {
+    RETURN_IF_ERROR(CheckLevel(batch, image_.feature_level()));
+    RETURN_IF_ERROR(image_.Apply({image_.position().index + 1, image_.position().term}, batch));
+    batches_.push_back(std::move(batch));
+  }
+  return absl::OkStatus();
+}
+
+absl::Status RestorePlan::AddBucket(const v1::BucketRecord& bucket) {
+  BatchBuilder builder(now_.wall);
+  v1::MetadataRecord record;
+  *record.mutable_bucket() = bucket;
+  builder.Add(std::move(record));
+  return Add(builder.Take());
+}
+
+absl::StatusOr<Batches> RestorePlan::Make(v1::BucketRecord bucket,
+                                          const v1::ReportBucketRequest& request) {
+  const v1::MetadataBackup& backup = request.backup();
+  Random random(bucket.id());
+  ASSIGN_OR_RETURN(const int32_t leader_epoch, FirstLeaderEpoch(request));
+  bucket.set_is_restoring(true);
+  *bucket.mutable_topics_to_purge() = backup.topics_to_purge();
+  RETURN_IF_ERROR(AddBucket(bucket));
+  RETURN_IF_ERROR(AddSettingsAndUsers(backup, random));
+  RETURN_IF_ERROR(AddAllTopics(backup, leader_epoch, random));
+  BatchBuilder builder(now_.wall);
+  for (const v1::TierRecord& tier : request.tiers()) {
+    v1::MetadataRecord record;
+    *record.mutable_tier() = tier;
+    builder.Add(std::move(record));
+  }
+  RETURN_IF_ERROR(Add(builder.Take()));
+  bucket.set_is_restoring(false);
+  RETURN_IF_ERROR(AddBucket(bucket));
+  return std::move(batches_);
+}
+
+absl::Status RestorePlan::AddSettingsAndUsers(const v1::MetadataBackup& backup, Random& random) {
+  BatchBuilder builder(now_.wall);
+  v1::MetadataRecord record;
+  for (const v1::ConfigRecord& config : backup.configs()) {
+    *record.mutable_config() = config;
+    builder.Add(record);
+  }
+  for (const v1::User& user : backup.users()) {
+    *record.mutable_user() = user;
+    if (!image_.security().users->users().contains(user.name())) builder.Add(record);
+  }
+  AclSet acls = *image_.security().acls;
+  for (const v1::Acl& acl : backup.acls()) {
+    RETURN_IF_ERROR(CheckAcl(acl));
+    *record.mutable_acl()->mutable_acl() = acl;
+    if (acls.Add(acl)) builder.Add(record);
+  }
+  for (const v1::Quota& quota : backup.quotas()) {
+    *record.mutable_quota() = quota;
+    builder.Add(record);
+  }
+  // The restored logs remember producers of the old cluster.
+  const ProducerId next =
+      std::max(image_.next_producer_id(),
+               ProducerId(std::min(backup.next_producer_id(), kFirstTransactionalProducerId)));
+  record.mutable_producer_ids()->set_next_producer_id(SkipProducerIds(next, random).value());
+  builder.Add(record);
+  return Add(builder.Take());
+}
+
+absl::Status RestorePlan::AddAllTopics(const v1::MetadataBackup& backup, int32_t leader_epoch,
+                                       Random& random) {
+  std::vector<const v1::TopicBackup*> ordinary;
+  for (const v1::TopicBackup& topic : backup.topics()) {
+    if (image_.FindTopic(TopicId::FromBytes(topic.topic().topic_id()).value_or(TopicId())) !=
+        nullptr)
+      continue;
+    // A deleted topic comes first, because another topic may have its name.
+    if (topic.topic().has_deleted_unix_ms() || IsInternalTopicName(topic.topic().name())) {
+      RETURN_IF_ERROR(AddTopics({&topic}, leader_epoch, random));
+    } else {
+      ordinary.push_back(&topic);
+    }
+  }
+  std::vector<const v1::TopicBackup*> group;
+  int64_t partitions = 0;
+  for (const v1::TopicBackup* topic : ordinary) {
+    if (!group.empty() && partitions + topic->partitions() > kPartitionsPerBatch) {
+      RETURN_IF_ERROR(AddTopics(std::exchange(group, {}), leader_epoch, random));
+      partitions = 0;
+    }
+    group.push_back(topic);
+    partitions += topic->partitions();
+  }
+  return group.empty() ? absl::OkStatus() : AddTopics(group, leader_epoch, random);
+}
+
+absl::Status RestorePlan::AddTopics(const std::vector<const v1::TopicBackup*>& topics,
+                                    int32_t leader_epoch, Random& random) {
+  v1::CreateTopicsRequest request;
+  for (const v1::TopicBackup* topic : topics) *request.add_topics() = NewTopicFor(image_, *topic);
+  const v1::TopicRecord& first = topics.front()->topic();
+  const Requester requester =
+      IsInternalTopicName(first.name()) ? Requester::kCluster : Requester::kUser;
+  auto change = CreateTopics(image_, reports_, request, requester, random, now_);
+  for (const v1::CreateTopicResult& result : change.response.topics()) {
+    const absl::Status created = StatusFromError(result.error());
+    if (!created.ok())
+      return MakeError(ErrorCodeOf(created), absl::StrCat("cannot restore topic ", result.name(),
+                                                          ": ", created.message()));
+  }
+  for (v1::MetadataBatch& batch : change.batches) {
+    for (v1::MetadataRecord& record : *batch.mutable_records()) {
+      if (record.has_partition()) record.mutable_partition()->set_leader_epoch(leader_epoch);
+    }
+    if (!first.has_deleted_unix_ms()) continue;
+    // The operator gets the whole time for an undelete again.
+    v1::TopicRecord& deleted = *batch.add_records()->mutable_topic_change() = first;
+    deleted.set_deleted_unix_ms(now_.wall.unix_millis());
+  }
+  return Add(std::move(change.batches));
+}
+
+}  // namespace conclave::controller

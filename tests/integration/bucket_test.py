@@ -1,0 +1,201 @@
+"""Tests tiered topics, the backup and the restore on real clusters with a directory as the bucket."""
+
+import glob
+import json
+import os
+import shutil
+import tempfile
+import unittest
+
+import test_main
+from conclave_cluster import Cluster, files_of, run, wait_until
+
+TIERED = ("remote.storage.enable=true", "local.retention.bytes=0", "segment.bytes=4096")
+
+
+def values(first, end):
+    return [f"{number:06}-{'x' * 100}" for number in range(first, end)]
+
+
+class BucketTest(unittest.TestCase):
+
+    def setUp(self):
+        root = tempfile.mkdtemp(prefix="bucket.", dir=os.environ.get("TEST_TMPDIR"))
+        self.addCleanup(shutil.rmtree, root, ignore_errors=True)
+        self.directory = os.path.join(root, "bucket")
+        self.url = "file://" + self.directory
+
+    def start(self, brokers=1, restore=()):
+        cluster = Cluster(controllers=1, brokers=brokers, options=("--bucket", self.url, *restore))
+        self.addCleanup(cluster.close)
+        cluster.must("config", "set", "bucket.upload.interval.ms=1000", "log.retention.check.interval.ms=100",
+                     "log.cleaner.backoff.ms=100")
+        return cluster
+
+    def create(self, cluster, topic, configs=TIERED, replicas=1):
+        cluster.must("topic", "create", topic, "--partitions", 1, "--replicas", replicas,
+                     *(word for config in configs for word in ("--config", config)))
+
+    def produce(self, cluster, topic, first, end):
+        for at in range(first, end, 50):
+            cluster.must("produce", topic, stdin="\n".join(values(at, min(at + 50, end))))
+
+    def read(self, cluster, topic):
+        return cluster.must("consume", topic, "--from-beginning", "--exit-at-end").split()
+
+    def first_on_disk(self, cluster, topic, broker=1):
+        """Returns the base offset of the oldest segment."""
+        names = glob.glob(f"{cluster.dir}/broker-{broker}/**/{topic}-0/*.log", recursive=True)
+        return min((int(os.path.basename(name)[:-4]) for name in names), default=None)
+
+    def wait_until_only_in_bucket(self, cluster, topic, end, broker=1):
+        wait_until(lambda: (self.first_on_disk(cluster, topic, broker) or 0) >= end, "the disk has given up the records")
+
+    def move(self, cluster, topic, brokers):
+        cluster.must("topic", "reassign", topic, "--to", ",".join(map(str, brokers)), "--replicas", len(brokers))
+
+        def has_moved():
+            [partition] = cluster.json("topic", "describe", topic)["topics"][0]["partitions"]
+            return sorted(partition["replicas"]) == sorted(partition["isr"]) == sorted(brokers)
+        wait_until(has_moved, "the move has ended")
+
+    def record_objects(self):
+        return glob.glob(f"{self.directory}/topics/*/0/records/*")
+
+    def test_consumers_read_across_the_border(self):
+        cluster = self.start()
+        self.create(cluster, "t")
+        self.produce(cluster, "t", 0, 200)
+        self.wait_until_only_in_bucket(cluster, "t", 200)
+        cluster.must("topic", "alter", "t", "--set", "remote.storage.enable=false")
+        self.produce(cluster, "t", 200, 300)
+        self.assertEqual(self.read(cluster, "t"), values(0, 300))
+        kafka = ("kcat", "-b", cluster.description["kafka_bootstrap"], "-t", "t", "-C", "-e", "-q")
+        self.assertEqual(run(*kafka).stdout.split(), values(0, 300))
+        self.assertEqual(run(*kafka, "-o", "s@1000").stdout.split(), values(0, 300))
+        self.assertEqual({it["name"]: it["use"] for it in cluster.json("bucket", "status")["topics"]}["t"], "draining")
+        self.assertIn("only in the bucket", cluster.cli("bucket", "unset").stderr)
+        self.assertIn("cannot be compacted", cluster.cli("topic", "alter", "t", "--set", "cleanup.policy=compact").stderr)
+
+    def test_deleted_records_and_topics_free_their_objects(self):
+        cluster = self.start()
+        self.create(cluster, "t")
+        self.produce(cluster, "t", 0, 100)
+        self.wait_until_only_in_bucket(cluster, "t", 100)
+        cluster.must("topic", "delete-records", "t", "--partition", 0, "--before", 75)
+        self.assertEqual(self.read(cluster, "t"), values(75, 100))
+        self.assertTrue(self.record_objects())
+        cluster.must("topic", "alter", "t", "--set", "retention.ms=1", "--allow-deletion")
+        wait_until(lambda: not self.record_objects(), "the sweep has deleted the expired records")
+        self.assertEqual(self.read(cluster, "t"), [])
+        cluster.must("topic", "delete", "t", "--purge")
+        wait_until(lambda: not files_of(self.directory + "/topics"), "the objects of the topic are gone")
+        wait_until(lambda: cluster.json("bucket", "status")["topics_to_purge"] == 0, "the purge has ended")
+
+    def test_producers_go_on_while_the_bucket_fails(self):
+        cluster = self.start()
+        self.create(cluster, "t")
+        self.produce(cluster, "t", 0, 100)
+        self.wait_until_only_in_bucket(cluster, "t", 100)
+        os.rename(self.directory, self.directory + ".away")
+        self.produce(cluster, "t", 100, 200)
+        wait_until(lambda: "cannot use the bucket" in cluster.cli("cluster", "health").stdout, "a health finding")
+        self.assertEqual(self.first_on_disk(cluster, "t"), 100)
+        self.assertNotEqual(cluster.cli("bucket", "flush", "--timeout", 1).returncode, 0)
+        os.rename(self.directory + ".away", self.directory)
+        cluster.must("bucket", "flush")
+        self.assertEqual(self.read(cluster, "t"), values(0, 200))
+
+        cluster.must("bucket", "verify")
+        with open(min(self.record_objects()), "r+b") as file:
+            file.seek(70)
+            file.write(b"damage")
+        verified = cluster.cli("bucket", "verify")
+        self.assertEqual(verified.returncode, 1)
+        self.assertIn("t-0, offsets 0 to", verified.stdout)
+
+    def test_a_new_replica_copies_nothing_and_leaves_the_other_disks_alone(self):
+        cluster = self.start(brokers=2)
+        self.create(cluster, "t", ["remote.storage.enable=true"])
+        self.move(cluster, "t", [1])
+        self.produce(cluster, "t", 0, 100)
+        cluster.must("bucket", "flush")
+        self.move(cluster, "t", [2, 1])
+        self.assertEqual(self.first_on_disk(cluster, "t", 2), 100)
+        cluster.kill("broker-1", "TERM")
+        self.assertEqual(self.read(cluster, "t"), values(0, 100))
+        cluster.restart("broker-1")
+        self.produce(cluster, "t", 100, 150)
+        wait_until(lambda: cluster.cli("cluster", "health").returncode == 0, "a healthy cluster")
+        self.assertEqual(self.read(cluster, "t"), values(0, 150))
+        self.assertEqual(self.first_on_disk(cluster, "t", 1), 0)
+
+    def test_the_tier_wins_an_unclean_election(self):
+        cluster = self.start(brokers=2)
+        self.create(cluster, "t", [*TIERED, "min.insync.replicas=1", "unclean.leader.election.enable=true"], replicas=2)
+        self.produce(cluster, "t", 0, 50)
+        cluster.kill("broker-2", "TERM")
+        self.produce(cluster, "t", 50, 100)
+        cluster.must("bucket", "flush")
+        cluster.kill("broker-1")
+        cluster.restart("broker-2")
+        self.produce(cluster, "t", 100, 150)
+        self.assertEqual(self.read(cluster, "t"), values(0, 150))
+
+    def fill_for_restore(self):
+        cluster = self.start()
+        self.create(cluster, "t")
+        self.create(cluster, "plain", [])
+        self.create(cluster, "table", ["cleanup.policy=compact"])
+        self.produce(cluster, "t", 0, 100)
+        self.produce(cluster, "plain", 0, 10)
+        cluster.must("produce", "table", "--key-separator", "=", stdin="a=1\nb=2\na=3")
+        for topic in ("t", "plain"):
+            cluster.must("consume", topic, "--group", "g", "--from-beginning", "--exit-at-end")
+        cluster.must("acl", "add", "--user", "ann", "--operation", "read", "--topic", "t")
+        cluster.must("bucket", "flush")
+        return cluster
+
+    def check_restored(self, cluster):
+        self.assertEqual(self.read(cluster, "t"), values(0, 100))
+        self.assertEqual(self.read(cluster, "table"), ["1", "2", "3"])
+        self.assertEqual(self.read(cluster, "plain"), [])
+        [group] = cluster.json("group", "describe", "g")["groups"]
+        self.assertEqual({it["topic"]: it["committed"] for it in group["offsets"]}, {"t": 100, "plain": 0})
+        self.assertIn("ann", json.dumps(cluster.json("acl", "list")))
+
+    def test_a_restore_takes_the_bucket_from_a_running_cluster(self):
+        old = self.fill_for_restore()
+        new = self.start(brokers=2, restore=("--restore", "--yes"))
+        self.check_restored(new)
+        old.must("topic", "alter", "t", "--set", "retention.ms=1", "--allow-deletion")
+        wait_until(lambda: old.json("bucket", "status")["problems"], "the old cluster has lost the bucket")
+        self.produce(new, "t", 100, 150)
+        new.must("bucket", "flush")
+        new.must("bucket", "verify")
+        new.close()
+        self.assertEqual(self.read(self.start(restore=("--restore", "--yes")), "t"), values(0, 150))
+
+    def test_a_rehearsal_changes_nothing(self):
+        self.fill_for_restore().close()
+        before = files_of(self.directory)
+        cluster = self.start(restore=("--restore", "--rehearse"))
+        self.check_restored(cluster)
+        self.produce(cluster, "t", 100, 150)
+        self.assertEqual(self.read(cluster, "t"), values(0, 150))
+        self.assertIn("rehearses", cluster.cli("bucket", "flush").stderr)
+        self.assertEqual(files_of(self.directory), before)
+
+    def test_refuses_a_bucket_that_is_used_or_not_allowed(self):
+        cluster = self.start()
+        cluster.must("bucket", "flush")
+        cluster.must("bucket", "unset")
+        self.assertIn("needs a bucket", cluster.cli("topic", "create", "t", "--config", TIERED[0]).stderr)
+        self.assertIn("has been used", cluster.cli("bucket", "set", self.url).stderr)
+        self.assertIn("bucket.allowed", cluster.cli("bucket", "set", self.url + "2").stderr)
+        self.assertFalse(os.path.exists(self.directory + "2"))
+        self.assertIn("no bucket", cluster.must("bucket", "status"))
+
+
+if __name__ == "__main__":
+    test_main.main(__name__)

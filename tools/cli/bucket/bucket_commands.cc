@@ -1,0 +1,175 @@
+#include <cstdint>
+#include <iostream>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/strings/str_cat.h"
+#include "client/admin/admin_client.h"
+#include "common/base/bytes/printable.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/base/types/time.h"
+#include "conclave/v1/bucket.pb.h"
+#include "conclave/v1/errors.pb.h"
+#include "tools/cli/base/cli.h"
+#include "tools/cli/base/command_line.h"
+#include "tools/cli/base/json.h"
+#include "tools/cli/base/size_text.h"
+#include "tools/cli/bucket/bucket_text.h"
+#include "tools/cli/bucket/commands.h"
+#include "tools/cli/bucket/repeated_check.h"
+#include "tools/cli/session/admin_session.h"
+#include "tools/cli/session/cluster_access.h"
+
+namespace conclave::tools {
+namespace {
+
+constexpr Duration kSetBucketTimeout = Duration::Seconds(120);
+constexpr char kUrlHelp[] =
+    "s3://BUCKET/PREFIX?region=REGION, s3://BUCKET/PREFIX?endpoint=https://HOST:PORT, or "
+    "file:///DIRECTORY. The setting bucket.allowed of all brokers must allow it";
+
+int PrintResult(const Globals& globals, const Json& json, const std::string& text) {
+  if (globals.json()) PrintJson(json);
+  if (!globals.json()) std::cout << text << std::flush;
+  return kDone;
+}
+
+int ShowBucket(const Globals& globals) {
+  return WithSession(globals, [&](AdminSession& session) -> int {
+    const auto status = session.Call(&client::AdminClient::GetBucket, v1::GetBucketRequest());
+    return status.ok() ? PrintResult(globals, BucketStatusJson(*status), BucketStatusText(*status))
+                       : Report(status.status());
+  });
+}
+
+absl::Status CheckFlushed(AdminSession& session) {
+  ASSIGN_OR_RETURN(const auto status,
+                   session.Call(&client::AdminClient::GetBucket, v1::GetBucketRequest()));
+  if (status.has_bucket() && status.unflushed() == 0) return absl::OkStatus();
+  return MakeError(
+      v1::NOT_READY,
+      absl::StrCat(status.unflushed(),
+                   " uploads of partitions or of the metadata have not finished",
+                   status.findings().empty() ? "" : ". " + status.findings(0).cause()));
+}
+
+int FlushBucket(const Globals& globals) {
+  return WithSession(globals, [&](AdminSession& session) -> int {
+    v1::AlterBucketRequest request;
+    request.set_action(v1::AlterBucketRequest::FLUSH);
+    absl::Status result = session.Call(&client::AdminClient::AlterBucket, request).status();
+    const Duration timeout =
+        Duration::Seconds(globals.timeout_given ? globals.timeout_seconds : 3600);
+    if (result.ok()) result = RepeatUntilOk(timeout, [&session] { return CheckFlushed(session); });
+    if (!result.ok()) return Report(result);
+    return PrintResult(globals, {{"flushed", true}},
+                       "The bucket has the metadata, and the committed records of all tiered and "
+                       "compacted topics.\n");
+  });
+}
+
+int VerifyBucket(const Globals& globals) {
+  return WithSession(globals, [&](AdminSession& session) -> int {
+    uint64_t bytes = 0;
+    std::vector<std::string> problems;
+    for (v1::VerifyBucketRequest request;;) {
+      const auto response = session.Call(&client::AdminClient::VerifyBucket, request);
+      if (!response.ok()) return Report(response.status());
+      bytes += response->bytes();
+      problems.insert(problems.end(), response->problems().begin(), response->problems().end());
+      if (!response->has_next()) break;
+      std::cerr << "conclave: " << SizeText(bytes) << " are checked" << std::endl;
+      *request.mutable_position() = response->next();
+    }
+    std::string text = absl::StrCat(SizeText(bytes), " of records are correct.\n");
+    Json listed = Json::Array();
+    for (const std::string& problem : problems) {
+      absl::StrAppend(&text, "Cannot read ", Printable(problem), "\n");
+      listed.Add(problem);
+    }
+    PrintResult(globals, {{"bytes", bytes}, {"problems", listed}}, text);
+    return problems.empty() ? kDone : kRefused;
+  });
+}
+
+int UnsetBucket(const Globals& globals, bool allow_deletion) {
+  return WithSession(globals, [&](AdminSession& session) -> int {
+    v1::AlterBucketRequest request;
+    request.set_action(v1::AlterBucketRequest::UNSET);
+    request.set_allow_deletion(allow_deletion);
+    const auto response = session.Call(&client::AdminClient::AlterBucket, request);
+    if (!response.ok()) return Report(response.status());
+    return PrintResult(
+        globals, {{"url", Json()}},
+        "The cluster has no bucket now. The objects in the former one are unchanged.\n");
+  });
+}
+
+int SetOrRestore(const Globals& globals, const RestoreOptions& options, bool restores) {
+  const auto access = FindCluster(globals);
+  if (!access.ok()) return ReportNoCluster(access.status());
+  if (restores && !ConfirmRestore(options)) return kRefused;
+  Json report = {{"url", options.url}};
+  const int code = restores ? RestoreFromBucket(globals, *access, options, std::cout, &report)
+                            : SetBucket(globals, *access, options.url, std::cout);
+  if (code == kDone && globals.json()) PrintJson(report);
+  return code;
+}
+
+}  // namespace
+
+int SetBucket(const Globals& globals, const ClusterAccess& access, const std::string& url,
+              std::ostream& out) {
+  v1::SetBucketRequest request;
+  request.set_url(url);
+  AdminSession session(access, globals.timeout_given ? Duration::Seconds(globals.timeout_seconds)
+                                                     : kSetBucketTimeout);
+  const auto response = session.Call(&client::AdminClient::SetBucket, request);
+  if (!response.ok()) return Report(response.status());
+  if (globals.json()) return kDone;
+  out << "The cluster keeps its metadata, committed offsets and compacted topics in " << url
+      << ".\nFor the records of other topics, run 'conclave topic alter NAME --set "
+         "remote.storage.enable=true'."
+      << std::endl;
+  return kDone;
+}
+
+void AddBucketCommands(Command& app, const Globals& globals, Run& run) {
+  Command* bucket = app.AddGroup(
+      "bucket", "Keep old records and a backup in an object store, and restore from it");
+  const auto options = std::make_shared<RestoreOptions>();
+  const auto allow_deletion = std::make_shared<bool>(false);
+  const auto add = [&](const char* name, const char* help, Run action) {
+    Command* command = bucket->AddCommand(name, help);
+    command->OnParsed([&run, action] { run = action; });
+    return command;
+  };
+  add("set", "Give the cluster an unused bucket, after all brokers have tested it",
+      [&globals, options] { return SetOrRestore(globals, *options, false); })
+      ->AddOption("url", options->url, kUrlHelp)
+      ->ValueName("URL")
+      ->Required();
+  add("status", "Show what the bucket has and lacks, and which topics have no backup",
+      [&globals] { return ShowBucket(globals); });
+  add("flush", "Upload everything now, and wait until the bucket has it",
+      [&globals] { return FlushBucket(globals); });
+  add("verify", "Download all records in the bucket, and check their checksums",
+      [&globals] { return VerifyBucket(globals); });
+  Command* restore =
+      add("restore",
+          "Fill a new cluster with the topics, users and offsets in the bucket of a lost one",
+          [&globals, options] { return SetOrRestore(globals, *options, true); });
+  restore->AddOption("url", options->url, kUrlHelp)->ValueName("URL")->Required();
+  restore->AddFlag("--rehearse", options->is_rehearsal,
+                   "Only read the bucket, so that its owner can go on using it");
+  restore->AddFlag("--yes", options->yes, "Do not ask for confirmation");
+  add("unset", "Stop using the bucket. Its objects stay, but this cluster cannot use them again",
+      [&globals, allow_deletion] { return UnsetBucket(globals, *allow_deletion); })
+      ->AddFlag("--allow-deletion", *allow_deletion,
+                "Continue even if some records are only in the bucket");
+}
+
+}  // namespace conclave::tools

@@ -1,0 +1,37 @@
+#ifndef CONCLAVE_TOOLS_CLI_BUCKET_COMMANDS_H_
+#define CONCLAVE_TOOLS_CLI_BUCKET_COMMANDS_H_
+
+#include <ostream>
+#include <string>
+
+#include "tools/cli/base/cli.h"
+#include "tools/cli/base/command_line.h"
+#include "tools/cli/base/json.h"
+#include "tools/cli/session/cluster_access.h"
+
+namespace conclave::tools {
+
+void AddBucketCommands(Command& app, const Globals& globals, Run& run);
+
+// The options of a restore.
+struct RestoreOptions {
+  std::string url;
+  bool is_rehearsal = false;
+  // True if the operator need not confirm that the bucket is taken from its owner.
+  bool yes = false;
+};
+
+// Returns true if the operator agrees that the bucket is taken from its owner, or need not be
+// asked.
+bool ConfirmRestore(const RestoreOptions& options);
+
+// These functions print their results to `out`, unless the output is JSON. They return the exit
+// code.
+int SetBucket(const Globals& globals, const ClusterAccess& access, const std::string& url,
+              std::ostream& out);
+int RestoreFromBucket(const Globals& globals, const ClusterAccess& access,
+                      const RestoreOptions& options, std::ostream& out, Json* report = nullptr);
+
+}  // namespace conclave::tools
+
+#endif  // CONCLAVE_TOOLS_CLI_BUCKET_COMMANDS_H_

@@ -1,0 +1,28 @@
+#ifndef CONCLAVE_TOOLS_CLI_BUCKET_LOWERED_OFFSETS_H_
+#define CONCLAVE_TOOLS_CLI_BUCKET_LOWERED_OFFSETS_H_
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "conclave/v1/bucket.pb.h"
+#include "conclave/v1/group.pb.h"
+
+namespace conclave::tools {
+
+// A committed offset that is beyond the end of its restored partition. New records will get the
+// offsets in between, and the group would skip them.
+struct LoweredOffset {
+  std::string group;
+  std::string topic;
+  int32_t partition = 0;
+  int64_t from = 0;
+  int64_t to = 0;
+};
+
+std::vector<LoweredOffset> FindOffsetsToLower(const v1::GroupDescription& group,
+                                              const v1::SetBucketResponse& restored);
+
+}  // namespace conclave::tools
+
+#endif  // CONCLAVE_TOOLS_CLI_BUCKET_LOWERED_OFFSETS_H_

@@ -1,0 +1,34 @@
+#include "tools/cli/bucket/repeated_check.h"
+
+#include <chrono>
+#include <iostream>
+#include <string>
+#include <thread>
+
+#include "absl/strings/str_cat.h"
+#include "common/base/bytes/printable.h"
+#include "common/base/clock/system_clock.h"
+#include "common/base/error/error.h"
+#include "conclave/v1/errors.pb.h"
+
+namespace conclave::tools {
+
+absl::Status RepeatUntilOk(Duration timeout, const std::function<absl::Status()>& check) {
+  constexpr Duration kProgressInterval = Duration::Seconds(5);
+  const SystemClock clock;
+  const MonotonicTime deadline = clock.Now() + timeout;
+  for (MonotonicTime next_line = clock.Now() + kProgressInterval;;) {
+    const absl::Status result = check();
+    if (result.ok()) return result;
+    if (clock.Now() >= deadline)
+      return MakeError(v1::REQUEST_TIMED_OUT,
+                       absl::StrCat("the time limit has passed: ", result.message()));
+    if (clock.Now() >= next_line) {
+      std::cerr << "conclave: waiting: " << Printable(std::string(result.message())) << std::endl;
+      next_line = clock.Now() + kProgressInterval;
+    }
+    std::this_thread::sleep_for(std::chrono::milliseconds(200));
+  }
+}
+
+}  // namespace conclave::tools
