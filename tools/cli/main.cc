@@ -12,6 +12,7 @@
 #include "tools/cli/base/stop_signal.h"
 #include "tools/cli/base/warnings.h"
 #include "tools/cli/bench/commands.h"
+#include "tools/cli/bucket/commands.h"
 #include "tools/cli/bundle/commands.h"
 #include "tools/cli/cert/commands.h"
 #include "tools/cli/clients/commands.h"
