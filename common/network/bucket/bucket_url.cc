@@ -129,7 +129,8 @@ absl::Status BucketUrl::CheckAllowed(const std::vector<std::string>& allowed) co
   }
   return MakeError(v1::POLICY_VIOLATION,
                    absl::StrCat("the configuration file of this node does not allow a bucket at ",
-                                s3 ? s3->endpoint : directory));
+                                s3 ? s3->endpoint : directory,
+                                ". Add it to the setting bucket.allowed, and restart the node"));
 }
 
 }  // namespace conclave::bucket
