@@ -7,9 +7,12 @@
 #include <string>
 #include <vector>
 
+#include "absl/status/status.h"
+#include "broker/replication/types.h"
 #include "common/base/error/error.h"
 #include "common/base/types/ids.h"
 #include "conclave/v1/replication.pb.h"
+#include "gtest/gtest.h"
 
 namespace conclave::replication {
 namespace {
@@ -240,6 +243,19 @@ TEST_F(FollowerReplicaTest, ALogThatEndsBeforeTheLeadersStartIsReset) {
   EXPECT_TRUE(std::holds_alternative<FollowerReplica::Stopped>(
       follower.OnBeginAt(FetchSession(9), LeaderEpoch(5), {Offset(8)}, {})));
   EXPECT_EQ(log_.position().end, Offset(9));
+}
+
+TEST_F(FollowerReplicaTest, CommittedRecordsAfterTheTierOfAnUncleanLeaderAreTruncated) {
+  FollowerReplica follower = Make("1122", 4);
+  follower.Begin();
+  const FollowerReplica::BeginAt begin{Offset(3), Offset(0), Offset(0), LeaderEpoch(5)};
+  EXPECT_TRUE(std::holds_alternative<FollowerReplica::Truncating>(
+      follower.OnBeginAt(FetchSession(8), LeaderEpoch(5), begin, {})));
+  follower.OnTruncated(absl::OkStatus());
+  EXPECT_EQ(log_.epochs, "");
+  follower.Begin();
+  follower.OnBeginAt(FetchSession(9), LeaderEpoch(5), begin, {});
+  EXPECT_EQ(log_.start, Offset(3));
 }
 
 TEST_F(FollowerReplicaTest, ALogThatHasLostRecordsIsReplacedAfterTheLeaderAgrees) {

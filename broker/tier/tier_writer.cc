@@ -38,6 +38,10 @@ Future<absl::Status> TierWriter::CompareWithBucket() {
   CO_ASSIGN_OR_RETURN(const auto newest,
                       co_await FindNameOfNewestRoot(environment_.client, options_.partition));
   if (!newest) co_return absl::OkStatus();
+  // An earlier owner has had a partition with this number, which a restore or a recovery did not
+  // know.
+  if (pointer_.generation() == 0 && newest->authority.owner < options_.authority.owner)
+    co_return co_await Publish(v1::TierRoot(), newest->generation + 1);
   // The bucket may have commits that the metadata lacks. If this writer continued its old pointer,
   // the sweep would later delete the records of those commits.
   if (newest->authority > options_.authority || newest->generation > pointer_.generation() + 1) {

@@ -5,6 +5,8 @@
 
 #include <string>
 
+#include "absl/status/status.h"
+#include "broker/tier/format/object_name.h"
 #include "broker/tier/root_search.h"
 #include "broker/tier/testing/tier_world.h"
 #include "common/base/error/error.h"
@@ -13,6 +15,7 @@
 #include "common/network/bucket/bucket.h"
 #include "common/network/bucket/bucket_error.h"
 #include "common/network/bucket/ownership.h"
+#include "gtest/gtest.h"
 
 namespace conclave::tier {
 namespace {
@@ -60,6 +63,19 @@ TEST(TierWriterTest, StoresNothingNewUntilItKnowsTheResultOfItsCommit) {
   EXPECT_EQ(world.Wait(writer.Prepare()), absl::OkStatus());
   EXPECT_EQ(writer.pointer().generation(), 1);
   EXPECT_EQ(world.Keys(ObjectKind::kRoot).size(), 1u);
+}
+
+TEST(TierWriterTest, ANewPartitionReplacesTheTierOfAnEarlierOwner) {
+  TierWorld world;
+  world.Fill(3);
+  ++world.owner.number;
+  ASSERT_EQ(world.Wait(bucket::ClaimBucket(world.client, world.owner)), absl::OkStatus());
+  world.pointer.Clear();
+  world.pointer.set_owner(++world.authority.owner);
+  world.Fill(1);
+  EXPECT_EQ(world.pointer.generation(), 5);
+  EXPECT_EQ(world.Keys(ObjectKind::kRecords).size(), 4u);
+  EXPECT_EQ(world.Compare(world.pointer), absl::OkStatus());
 }
 
 TEST(TierWriterTest, UploadsNothingThatLeavesAGap) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <cstdint>
 #include <map>
 
 #include "absl/strings/str_cat.h"
@@ -159,7 +160,7 @@ class StatusBuilder {
         partition.move ? partition.move->reason : v1::MOVE_REASON_OPERATOR;
     v1::MoveDescription move = Describe(id, partition, partition.Target(), reason);
     if (partition.future() != nullptr) SetDirectory(*partition.future(), move);
-    const uint64_t bytes = load.bytes.value_or(0);
+    const uint64_t bytes = load.bytes_to_copy;
     move.set_total_bytes(bytes * (partition.future() != nullptr ? 1 : partition.adding.size()));
     uint64_t remaining = 0;
     double growth = 0;

@@ -79,6 +79,7 @@ void ClusterModel::AddItem(const PartitionId& id, const Partition& partition, bo
   item.is_deleted = is_deleted;
   item.has_size = load.bytes.has_value();
   item.bytes = static_cast<double>(load.bytes.value_or(0));
+  item.bytes_to_copy = load.bytes_to_copy;
   item.load = {item.bytes + kBaseBytes, load.traffic};
   const auto is_known = [this](const PartitionReplica& replica) {
     return disk_of_.contains(replica.directory);

@@ -2,6 +2,7 @@
 #define CONCLAVE_CONTROLLER_BALANCE_CLUSTER_MODEL_H_
 
 #include <array>
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <vector>
@@ -78,6 +79,7 @@ class ClusterModel {
     // The size of one replica, and what it adds to the load of its broker.
     double bytes = 0;
     Load load = {};
+    uint64_t bytes_to_copy = 0;
     bool has_size = false;
     // True if the plan may not change it any more, because it moves between two directories of a
     // broker, or because its move must be cancelled.

@@ -81,13 +81,13 @@ Decommission RestOf(Decommission goal, const MetadataContents& metadata, const L
         continue;
       const LoadTracker::PartitionLoad& load =
           loads.LoadOf({id, PartitionIndex(static_cast<int32_t>(i))});
-      uint64_t copied = HasReplicaIn(partition.Target(), goal) ? 0 : load.bytes.value_or(0);
+      uint64_t copied = HasReplicaIn(partition.Target(), goal) ? 0 : load.bytes_to_copy;
       for (const PartitionReplica& copy : partition.Copies()) {
         const LoadTracker::Log* log = load.In(copy.directory);
         copied = std::min(copied, log == nullptr ? 0 : log->bytes);
       }
       ++goal.replicas;
-      goal.bytes += load.bytes.value_or(0) - copied;
+      goal.bytes += load.bytes_to_copy - copied;
     }
   }
   return goal;

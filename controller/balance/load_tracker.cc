@@ -1,7 +1,11 @@
 #include "controller/balance/load_tracker.h"
 
 #include <algorithm>
+#include <cstddef>
 #include <utility>
+
+#include "common/data/metadata/partition.h"
+#include "conclave/v1/metadata_records.pb.h"
 
 namespace conclave::controller {
 
@@ -40,6 +44,22 @@ void LoadTracker::Update(const MetadataContents& metadata, const BrokerAnswers& 
       ReadAnswer(metadata, *answer, seconds);
   }
   Sweep(metadata, now);
+  ApplyTiers(metadata.bucket);
+}
+
+void LoadTracker::ApplyTiers(const BucketState& bucket) {
+  bucket.ForEachTier([this](const PartitionId& id, const v1::TierPointer& tier) {
+    const int64_t uploaded = tier.end() - tier.log_start();
+    if (tier.is_backup() || uploaded == 0 || !LoadOf(id).bytes || LoadOf(id).logs.empty()) return;
+    PartitionLoad& load = topics_[id.topic][static_cast<size_t>(id.index.value())];
+    load.bytes = std::ranges::max(load.logs, {}, &Log::bytes).bytes;
+    const int64_t waiting =
+        std::ranges::max(load.logs, {}, &Log::end_offset).end_offset - tier.end();
+    const double bytes = static_cast<double>(tier.record_bytes()) * static_cast<double>(waiting) /
+                         static_cast<double>(uploaded);
+    load.bytes_to_copy =
+        static_cast<uint64_t>(std::clamp(bytes, 0.0, static_cast<double>(*load.bytes)));
+  });
 }
 
 void LoadTracker::ReadAnswer(const MetadataContents& metadata,
@@ -76,9 +96,10 @@ void LoadTracker::ReadAnswer(const MetadataContents& metadata,
 
 void LoadTracker::ReadLog(const v1::LogDescription& described, DirectoryId directory,
                           size_t replicas, double seconds, PartitionLoad& load) {
-  Log now{directory, described.size_bytes(), described.appended_bytes(), described.sent_bytes(), 0,
-          true};
-  if (described.leader()) load.bytes = now.bytes;
+  Log now{
+      directory, described.size_bytes(),    described.appended_bytes(), described.sent_bytes(), 0,
+      true,      described.log_end_offset()};
+  if (described.leader()) load.bytes = load.bytes_to_copy = now.bytes;
   const auto before = std::ranges::find(load.logs, directory, &Log::directory);
   if (before == load.logs.end()) return load.logs.push_back(now);
   const double appended =

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "common/base/types/time.h"
+#include "common/data/metadata/bucket_state.h"
 #include "common/data/metadata/contents.h"
 #include "controller/core/health/health.h"
 
@@ -26,11 +27,15 @@ class LoadTracker {
     double growth = 0;
     // True if the last answer of the broker has listed the log.
     bool is_current = false;
+    int64_t end_offset = 0;
   };
 
   struct PartitionLoad {
-    // The size of the leader's log; nullopt if no leader has reported it yet.
+    // The size of the leader's log; nullopt if no leader has reported it yet. With a tier, it is
+    // the size of the largest replica, because new replicas grow to that.
     std::optional<uint64_t> bytes;
+    // An estimate of the bytes that a new replica must copy. The bucket has the others.
+    uint64_t bytes_to_copy = 0;
     // The bytes per second that one replica appends and sends to consumers, averaged over minutes.
     double traffic = 0;
     std::vector<Log> logs;
@@ -70,6 +75,7 @@ class LoadTracker {
                   double seconds);
   void ReadLog(const v1::LogDescription& described, DirectoryId directory, size_t replicas,
                double seconds, PartitionLoad& load);
+  void ApplyTiers(const BucketState& bucket);
   // Forgets the logs that are gone, and counts their sizes as freed.
   void Sweep(const MetadataContents& metadata, MonotonicTime now);
 

@@ -3,7 +3,13 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "conclave/v1/health.pb.h"
+#include "conclave/v1/metadata_records.pb.h"
 #include "controller/balance/test_cluster.h"
+#include "controller/core/health/health.h"
+#include "gtest/gtest.h"
 
 namespace conclave::controller {
 
@@ -36,6 +42,24 @@ TEST_F(LoadTrackerTest, KeepsTheSizeButNotTheDiskOfASilentBroker) {
   Update(10, 0);
   EXPECT_EQ(loads_.LoadOf(IdOf(0)).bytes, kGiB);
   EXPECT_EQ(loads_.FindDisk(Disk(1)), nullptr);
+}
+
+TEST_F(LoadTrackerTest, ATieredPartitionHasTheSizeOfItsLargestReplicaAndLittleToCopy) {
+  AddBroker(2);
+  AddPartitions(1, {1, 2}, 9'000);
+  v1::TierPointer tier;
+  tier.set_owner(1);
+  tier.set_end(100);
+  tier.set_record_bytes(10'000);
+  metadata.bucket.SetPointer(IdOf(1), tier);
+  BrokerAnswers answers = Answers();
+  v1::LogDescription& leader = *answers.at(BrokerId(1))->mutable_logs(1);
+  leader.set_size_bytes(500);
+  leader.set_log_end_offset(103);
+  loads_.Update(metadata, answers, MonotonicTime());
+  EXPECT_EQ(loads_.LoadOf(IdOf(1)).bytes, 9'000u);
+  EXPECT_EQ(loads_.LoadOf(IdOf(1)).bytes_to_copy, 300u);
+  EXPECT_EQ(loads_.LoadOf(IdOf(0)).bytes_to_copy, kGiB);
 }
 
 TEST_F(LoadTrackerTest, IgnoresLogsThatTheMetadataOrTheAnswerDoesNotExplain) {

@@ -56,7 +56,7 @@ std::vector<PlannedMove> SelectMoves(const BalancePlan& plan, const MetadataCont
           partition.leader == kNoBroker)
         continue;
       take(partition.move->reason, partition.leader, partition.Copies(),
-           loads.LoadOf({id, PartitionIndex(static_cast<int32_t>(i))}).bytes.value_or(0));
+           loads.LoadOf({id, PartitionIndex(static_cast<int32_t>(i))}).bytes_to_copy);
     }
   }
   std::vector<PlannedMove> selected;

@@ -125,8 +125,8 @@ void EvenOut(ClusterModel& model, Obstacles& obstacles) {
 }
 
 PlannedMove MoveOf(const ClusterModel& model, const ClusterModel::Item& item) {
-  PlannedMove move{item.id, item.state->partition_epoch,       *item.reason, {},
-                   {},      static_cast<uint64_t>(item.bytes), item.is_fixed};
+  PlannedMove move{item.id, item.state->partition_epoch, *item.reason, {},
+                   {},      item.bytes_to_copy,          item.is_fixed};
   for (const size_t index : item.disks) {
     const ClusterModel::Disk& disk = model.disks()[index];
     const PartitionReplica replica{model.nodes()[disk.node].id, disk.id};

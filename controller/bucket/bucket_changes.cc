@@ -19,6 +19,7 @@
 #include "conclave/v1/errors.pb.h"
 #include "conclave/v1/metadata_records.pb.h"
 #include "controller/bucket/restore_plan.h"
+#include "controller/bucket/unset_check.h"
 #include "controller/core/base/batch_builder.h"
 
 namespace conclave::controller {
@@ -92,17 +93,6 @@ absl::StatusOr<Batches> BatchesForReport(const MetadataImage& image, const Repli
   return RestorePlan(image, reports, now).Make(std::move(bucket), request);
 }
 
-// Returns the name of a topic that would lose records without the bucket; empty if there is none.
-std::string FindTopicThatNeedsBucket(const MetadataImage& image) {
-  std::string name;
-  image.bucket().ForEachTier([&](const PartitionId& id, const v1::TierPointer&) {
-    const Topic& topic = *image.FindTopic(id.topic);
-    const PartitionTier tier = PartitionTier::Of(image, topic, id.index);
-    if (name.empty() && (tier.HasRecords() || tier.is_outdated)) name = topic.name;
-  });
-  return name;
-}
-
 }  // namespace
 
 absl::StatusOr<Change<v1::CommitTiersResponse>> CommitTiers(const MetadataImage& image,
@@ -140,20 +130,13 @@ absl::StatusOr<Change<v1::ReportBucketResponse>> ReportBucket(
 }
 
 absl::StatusOr<Change<v1::AlterBucketResponse>> AlterBucket(const MetadataImage& image,
+                                                            const BrokerAnswers& brokers,
                                                             const v1::AlterBucketRequest& request,
                                                             Now now) {
   Change<v1::AlterBucketResponse> change;
   v1::BucketRecord bucket = image.bucket().record();
   if (request.action() == v1::AlterBucketRequest::UNSET) {
-    if (const std::string topic = FindTopicThatNeedsBucket(image);
-        !topic.empty() && !request.allow_deletion()) {
-      return MakeError(
-          v1::POLICY_VIOLATION,
-          absl::StrCat("topic ", topic,
-                       " has records that may be only in the bucket. Wait until 'conclave bucket "
-                       "status' shows no "
-                       "tiered or draining topic, or accept their loss with --allow-deletion"));
-    }
+    if (!request.allow_deletion()) RETURN_IF_ERROR(CheckUnsetLosesNothing(image, brokers));
     if (image.bucket().is_set()) change.batches = BatchesWith({}, now);
     return change;
   }

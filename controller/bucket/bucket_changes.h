@@ -6,6 +6,7 @@
 #include "conclave/v1/bucket.pb.h"
 #include "controller/core/base/change.h"
 #include "controller/core/base/replica_reports.h"
+#include "controller/core/health/health.h"
 
 namespace conclave::controller {
 
@@ -24,8 +25,10 @@ absl::StatusOr<Change<v1::ReportBucketResponse>> ReportBucket(
     const MetadataImage& image, const ReplicaReports& reports,
     const v1::ReportBucketRequest& request, Now now);
 
-// Begins a flush, or removes the bucket from the cluster.
+// Begins a flush, or removes the bucket from the cluster. A removal needs answers of the brokers
+// with their logs.
 absl::StatusOr<Change<v1::AlterBucketResponse>> AlterBucket(const MetadataImage& image,
+                                                            const BrokerAnswers& brokers,
                                                             const v1::AlterBucketRequest& request,
                                                             Now now);
 

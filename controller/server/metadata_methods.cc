@@ -10,6 +10,7 @@
 #include "common/network/rpc/security_methods.h"
 #include "common/security/scram/scram_keys.h"
 #include "conclave/v1/bucket.pb.h"
+#include "conclave/v1/health.pb.h"
 #include "controller/balance/decommissions.h"
 #include "controller/bucket/bucket_changes.h"
 #include "controller/bucket/bucket_status.h"
@@ -177,6 +178,21 @@ void GetBucket(LeaderRole& leader, const v1::GetBucketRequest&,
              });
 }
 
+void AskAndAlterBucket(LeaderRole& leader, const v1::AlterBucketRequest& request,
+                       Responder<v1::AlterBucketResponse> respond) {
+  const auto alter = [&leader, request, respond](const BrokerAnswers& brokers) {
+    if (!leader.core().active()) return leader.Answer(leader.NotController(), respond);
+    leader.Answer(
+        ToAnyChange(AlterBucket(leader.core().speculative(), brokers, request, leader.Now())),
+        respond);
+  };
+  if (request.action() != v1::AlterBucketRequest::UNSET || request.allow_deletion())
+    return alter({});
+  v1::DescribeBrokerRequest with_logs;
+  with_logs.set_with_logs(true);
+  AskBrokers(leader.core().committed(), leader.transport(), leader.executor(), alter, with_logs);
+}
+
 void AddBucketMethods(MethodRegistrar& methods, ControllerCore& core) {
   methods.AddChange(controller_methods::kCommitTiers, [&core](const auto& request, Now now) {
     return CommitTiers(core.speculative(), request, now);
@@ -184,9 +200,8 @@ void AddBucketMethods(MethodRegistrar& methods, ControllerCore& core) {
   methods.AddChange(controller_methods::kReportBucket, [&core](const auto& request, Now now) {
     return ReportBucket(core.speculative(), core.reports(), request, now);
   });
-  methods.AddChange(admin_methods::kAlterBucket, [&core](const auto& request, Now now) {
-    return AlterBucket(core.speculative(), request, now);
-  });
+  methods.Add(admin_methods::kAlterBucket, MethodRegistrar::Callers::kSameHistory,
+              &AskAndAlterBucket);
   methods.Add(admin_methods::kGetBucket, MethodRegistrar::Callers::kSameHistory, &GetBucket);
 }
 

@@ -1,5 +1,8 @@
 """Watches a new cluster, failures and a move in the web console."""
 
+import os
+import tempfile
+
 from console_harness import BrowserTest, Console
 import test_main
 from conclave_cluster import Cluster
@@ -24,7 +27,7 @@ class TroubleTest(BrowserTest):
     def test_1_a_new_cluster_explains_its_empty_views(self):
         for path, text in [("", "There are no partitions yet."), ("topics", "No topics yet"), ("groups", "No consumer groups yet"),
                            ("transactions", "No transaction is open"), ("balancer", "No replica is moving"),
-                           ("users", "No users yet"), ("acls", "No ACLs yet")]:
+                           ("bucket", "The cluster has no bucket"), ("users", "No users yet"), ("acls", "No ACLs yet")]:
             self.visit("/" + path)
             self.page.expect(text)
             self.page.screenshot("empty-" + (path or "overview"))
@@ -106,6 +109,21 @@ class TroubleTest(BrowserTest):
             self.page.expect("Broker 2 became active.")
             cluster.kill("broker-1")
             self.page.expect("Broker 1 went down.", "Next step")
+
+    def test_7_a_failing_bucket_shows_in_its_view(self):
+        directory = os.path.join(self.enterContext(tempfile.TemporaryDirectory()), "bucket")
+        with Cluster(controllers=1, brokers=1, console=True, options=("--bucket", "file://" + directory)) as cluster:
+            cluster.must("topic", "create", "plain")
+            cluster.must("topic", "create", "old", "--config", "remote.storage.enable=true")
+            cluster.must("produce", "old", stdin="uploaded\n")
+            cluster.must("bucket", "flush")
+            self.page.open(cluster.console.rstrip("/") + "/bucket")
+            self.page.expect_row("old", "Tiered")
+            self.page.expect_row("plain", "No backup")
+            os.rename(directory, directory + ".away")
+            cluster.cli("bucket", "flush", "--timeout", 1)
+            self.page.expect("Broker 1 cannot use the bucket.")
+            self.page.screenshot("bucket")
 
 
 if __name__ == "__main__":

@@ -54,7 +54,7 @@ def parse_options():
     parser.add_argument("--seed", type=int, default=random.randrange(1, 10**6), metavar="S",
                         help="chooses the faults and the clients, but not their timing (default: random)")
     parser.add_argument("--quick", action="store_true",
-                        help=f"leave out the upgrade, and use only the clients {', '.join(QUICK_LIBRARIES)}")
+                        help=f"leave out the upgrade and MinIO, and use only the clients {', '.join(QUICK_LIBRARIES)}")
     parser.add_argument("--dir", type=lambda it: Path(it).resolve(),
                         help="a new directory for the report, the logs and the disks (default: a temporary one)")
     parser.add_argument("--keep-going", action="store_true", help="do not stop at the first failure")
@@ -88,6 +88,7 @@ def install(options):
                     'run_bazel build "$@"', "build", *(f"//{it}" for it in targets)], cwd=ROOT, check=True)
     if "upgrade" in options.faults and not options.upgrade_from:
         options.upgrade_from = Path(subprocess.check_output([ROOT / "tools/lib/build-release"], text=True).strip())
+    options.minio = None if options.quick else subprocess.check_output([ROOT / "tools/lib/install-minio"], text=True).strip()
     options.dir = options.dir or Path(tempfile.mkdtemp(prefix="conclave-soak."))
     directory = options.dir / "programs"
     directory.mkdir(parents=True)
@@ -132,7 +133,8 @@ def run(options, commands):
                   f"The command was: {shlex.join(command)}")
         soak.save_evidence()
     else:
-        shutil.rmtree(options.dir / "programs")
+        for folder in ("programs", "store", "restored"):
+            shutil.rmtree(options.dir / folder, ignore_errors=True)
         for image in options.dir.glob("*/*.image"):
             image.unlink()
     show_line(f"The report is {options.dir / 'report.html'}.\n{verdict}")

@@ -10,8 +10,8 @@ from checks.completeness import FULL_SOAK_S
 from checks.progress import Stalled
 from fault import Fault
 
-# Health shows this problem for a minute after its end. Only the last round waits for that.
-_PAST_PROBLEM = "broker_disk"
+# Health shows these problems for a minute after their end. Only the last round waits for that.
+_PAST_PROBLEMS = ("broker_disk", "bucket_fails")
 
 
 class Rounds:
@@ -32,6 +32,7 @@ class Rounds:
             # As after the installation of a package, a node that is killed returns with the new version.
             cluster.programs = self._soak.programs
             self._run_round(["upgrade", *(it for it in ("kill", "cut") if it in self._modules)], [])
+        self._soak.add_bucket()
         # Only a process that lives for long can show a leak.
         spared = [cluster.controllers[-1], cluster.brokers[2]] if self._soak.seconds >= FULL_SOAK_S else []
         # A slow machine must not leave out the faults of a short soak.
@@ -87,7 +88,7 @@ class Rounds:
         report = self._soak.cluster.health()
         problems = ["no controller answers"] if report is None else [
             f"{it['problem']}: {it['what']}" for it in report["findings"]
-            if not it["warning"] and (is_final or it["problem"] != _PAST_PROBLEM)]
+            if not it["warning"] and (is_final or it["problem"] not in _PAST_PROBLEMS)]
         if problems != self._problems:
             self._problems = problems
             self._journal.note(f"Health reports {problems}.")

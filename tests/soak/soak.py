@@ -12,9 +12,11 @@ from checks.errors import ErrorJudge
 from checks.growth import Growth
 from checks.health import HealthProbe
 from checks.progress import Progress, Stalled
+from checks.restore import check_restore
 from clients.driver import Driver
 from clients.libraries import LIBRARIES
 from machines.cluster import Cluster
+from machines.store import DirectoryStore, MinioStore
 from machines.system import CommandFailed
 from rounds import Rounds
 
@@ -28,12 +30,16 @@ class Soak:
         self.seed, self.seconds, self.directory = options.seed, options.minutes * 60, options.dir
         self.journal, self.programs = journal, options.dir / "programs"
         self.progress, self.errors, self.growth = Progress(journal), ErrorJudge(journal), Growth(journal)
+        store = MinioStore(options.dir / "store", options.minio) if options.minio else DirectoryStore(options.dir / "store")
         self.cluster = Cluster(options.dir, options.upgrade_from or self.programs,
-                               self.programs / "libclock_shift.so", journal)
+                               self.programs / "libclock_shift.so", journal, store)
         self.libraries = [LIBRARIES[name] for name in commands]
         self.drivers = {name: Driver(name, it, options.dir, journal) for name, it in commands.items()}
         # It is set after the last round. The workloads then finish, and check their records.
         self.ending = threading.Event()
+        self.has_bucket = threading.Event()
+        # The workloads leave these topics for the restore.
+        self.kept_topics = []
         self._options = options
         self._unfinished_episodes = set()
 
@@ -56,7 +62,7 @@ class Soak:
                 topic.save_writes(self.directory)
         with open(self.directory / "state.txt", "w", encoding="utf-8") as file:
             for command in ("cluster health", "quorum status", "broker list", "topic describe", "balance status",
-                            "group describe --all", "transaction list --all"):
+                            "group describe --all", "transaction list --all", "bucket status"):
                 try:
                     output = self.cluster.command(*command.split(), timeout=5)
                 except CommandFailed as failure:
@@ -103,6 +109,12 @@ class Soak:
                 it["id"] for it in self.ask("broker", "list")["brokers"] if it["state"] == "active"},
             "the new brokers are active", interval=1)
 
+    def add_bucket(self):
+        if self.cluster.supports_bucket():
+            self.repeat("bucket", "set", self.cluster.store.url)
+            self.repeat("config", "set", "bucket.upload.interval.ms=10s")
+            self.has_bucket.set()
+
     def _work(self):
         with self.journal.period(self.journal.rounds, "start", "The cluster starts."):
             self.cluster.start()
@@ -118,6 +130,8 @@ class Soak:
         self.ending.set()
         for thread in threads:
             thread.join()
+        if self.kept_topics:
+            check_restore(self)
 
     def _probe_health(self):
         probe = HealthProbe(self)

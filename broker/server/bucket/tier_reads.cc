@@ -4,10 +4,12 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
+#include "broker/tier/manifest.h"
 #include "common/base/error/coroutine_macros.h"
 #include "common/base/error/error.h"
 #include "common/data/record/batch_header.h"
 #include "conclave/v1/errors.pb.h"
+#include "conclave/v1/tier_records.pb.h"
 
 namespace conclave::broker {
 namespace {
@@ -35,6 +37,15 @@ Future<absl::StatusOr<tier::TierRead>> ReadWith(const tier::TierReader reader, O
   co_return co_await reader.Read(from, max_bytes);
 }
 
+Future<absl::StatusOr<std::set<ProducerId>>> CutCommitsIn(const tier::Manifest manifest) {
+  CO_ASSIGN_OR_RETURN(const auto root, co_await manifest.Root());
+  std::set<ProducerId> producers;
+  for (const v1::TierCutTransaction& cut : root->cut_transactions()) {
+    if (!cut.is_aborted()) producers.emplace(cut.producer_id());
+  }
+  co_return producers;
+}
+
 }  // namespace
 
 Future<absl::StatusOr<tier::TierRead>> ReadTier(BucketService& bucket, Executor& caller,
@@ -60,6 +71,17 @@ Future<tier::TierReader::Found> SearchTier(BucketService& bucket, Executor& call
       [id, pointer, asked](BucketService::Opened& opened) {
         return Search(tier::TierReader({opened.session->read_cache(), id, pointer}),
                       Offset(pointer.log_start()), asked);
+      });
+  if (!found.ok()) co_return AsReadError(found.status());
+  co_return found;
+}
+
+Future<absl::StatusOr<std::set<ProducerId>>> ReadCutCommits(BucketService& bucket, Executor& caller,
+                                                            uint64_t bucket_id, PartitionId id,
+                                                            v1::TierPointer pointer) {
+  auto found = co_await bucket.Call<absl::StatusOr<std::set<ProducerId>>>(
+      caller, bucket_id, BucketService::Kind::kRead, [id, pointer](BucketService::Opened& opened) {
+        return CutCommitsIn(tier::Manifest(opened.session->read_cache(), id, pointer));
       });
   if (!found.ok()) co_return AsReadError(found.status());
   co_return found;

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
 
 #include "absl/status/statusor.h"
 #include "broker/log/segments/timestamp_search.h"
@@ -33,6 +34,12 @@ Future<absl::StatusOr<tier::TierRead>> ReadTier(BucketService& bucket, Executor&
 Future<tier::TierReader::Found> SearchTier(BucketService& bucket, Executor& caller,
                                            uint64_t bucket_id, PartitionId id,
                                            v1::TierPointer pointer, v1::ListOffsetsPartition asked);
+
+// Returns the producers whose transactions have records in the tier, and have committed after its
+// end.
+Future<absl::StatusOr<std::set<ProducerId>>> ReadCutCommits(BucketService& bucket, Executor& caller,
+                                                            uint64_t bucket_id, PartitionId id,
+                                                            v1::TierPointer pointer);
 
 // Returns the start of the first batch, with its timestamp; nullopt if there is no batch.
 std::optional<log::TimestampedOffset> StartOfFirstBatch(const Buffer& batches);

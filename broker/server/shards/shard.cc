@@ -7,6 +7,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "broker/server/routing/router.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::broker {
 namespace {
@@ -104,7 +106,10 @@ Shard::Shard(const Context& context, int number, const ShardScope& scope,
                     context.random.Fork(absl::StrCat("transactions ", number)), replicas_,
                     *controllers_, peers_),
       markers_(replicas_, peers_),
-      orphans_(replicas_, groups_, peers_),
+      orphans_(replicas_, groups_, peers_,
+               [this](const PartitionId& id, ProducerId producer) {
+                 return tiers_.HasCommitted(id, producer);
+               }),
       tiers_(replicas_, context.bucket, context.config.bucket, context.upload_bytes, executor_) {
   replicas_.SetObserver([this](const MetadataDelta* delta) {
     groups_.OnMetadata(delta);

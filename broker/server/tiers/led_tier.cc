@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "broker/server/bucket/bucket_service.h"
+#include "broker/server/bucket/tier_reads.h"
 #include "broker/server/tiers/tier_changes.h"
 #include "broker/tier/retention.h"
 #include "common/base/bytes/utf8.h"
@@ -67,6 +68,26 @@ bool LedTier::IsUploadDue(const Replica& replica, uint64_t waiting_bytes) const 
              (needs_room ? std::min(kMinObjectBytes, config_.upload_bytes) : config_.upload_bytes);
 }
 
+// Only transactions that have ended are uploaded. So the log has lost the marker of an open one.
+bool LedTier::LacksCutCommits(const Replica& replica) const {
+  const Offset end = replica.tier().end();
+  return cut_at_ != end &&
+         replica.log().transactions().LastStableOffset(replica.reader().end()) < end;
+}
+
+Future<absl::Status> LedTier::LoadCutCommits(v1::TierPointer pointer) {
+  CO_ASSIGN_OR_RETURN(
+      cut_commits_, co_await ReadCutCommits(elected_.bucket, elected_.executor, elected_.bucket_id,
+                                            elected_.id, pointer));
+  cut_at_ = Offset(pointer.end());
+  co_return absl::OkStatus();
+}
+
+std::optional<bool> LedTier::HasCommitted(ProducerId producer) const {
+  if (cut_at_ != elected_.Find()->tier().end()) return std::nullopt;
+  return cut_commits_.contains(producer);
+}
+
 std::optional<size_t> LedTier::Check() {
   const Replica& replica = *elected_.Find();
   const PartitionTier& tier = replica.tier();
@@ -81,6 +102,7 @@ std::optional<size_t> LedTier::Check() {
   if (std::max(tier.start(), replica.requested_start()) > replica.reader().local_start()) {
     elected_.replicas.FindForUpdate(elected_.id)->FollowTierStart();
   }
+  if (is_free && LacksCutCommits(replica)) return 0;
   if (!may_write) return std::nullopt;
   NoteFlush(replica);
   const Offset uploaded = tier.mode == TierMode::kNone ? replica.reader().end() : UploadedFor(tier);
@@ -121,6 +143,8 @@ Future<absl::Status> LedTier::Change(size_t bytes) {
     if (IsCurrent()) elected_.replicas.OnLoadedFromTier(elected_.id);
     co_return absl::OkStatus();
   }
+  if (!is_outdated && LacksCutCommits(replica))
+    co_return co_await LoadCutCommits(replica.tier().pointer);
   const int64_t generation = replica.tier().pointer.generation();
   const TierStep::Kind kind = step_.kind;
   TierChanges changes(elected_, replica.tier().pointer, bytes);

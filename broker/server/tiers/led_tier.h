@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "absl/status/status.h"
@@ -20,6 +21,7 @@
 #include "common/base/types/time.h"
 #include "common/data/config/broker_config.h"
 #include "conclave/v1/health.pb.h"
+#include "conclave/v1/metadata_records.pb.h"
 
 namespace conclave::broker {
 
@@ -54,12 +56,18 @@ class LedTier {
   bool StartSweep();
 
   void AddTo(v1::UploadReport& report) const;
+  // Returns whether a transaction has committed that is open in the log, and begins below the end
+  // of the tier. Returns nullopt until the leader has read that from the bucket.
+  std::optional<bool> HasCommitted(ProducerId producer) const;
 
  private:
   MonotonicTime Now() const { return elected_.executor.clock().Now(); }
   // Returns the estimated size of the records that wait for their upload.
   uint64_t WaitingBytes(const Replica& replica) const;
   void NoteFlush(const Replica& replica);
+  // Returns true if HasCommitted() needs an answer from the bucket.
+  bool LacksCutCommits(const Replica& replica) const;
+  Future<absl::Status> LoadCutCommits(v1::TierPointer pointer);
   bool IsUploadDue(const Replica& replica, uint64_t waiting_bytes) const;
   Future<absl::Status> Change(size_t bytes);
   void FinishChange();
@@ -78,6 +86,9 @@ class LedTier {
   Offset flush_end_;
   // No change is planned before the metadata has this generation.
   int64_t committed_generation_ = 0;
+  // The result of ReadCutCommits(), and the end of the tier to which it belongs.
+  std::set<ProducerId> cut_commits_;
+  std::optional<Offset> cut_at_;
   TierStep step_;
   LogFacts facts_;
   bool prefers_upload_ = true;

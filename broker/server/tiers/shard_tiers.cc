@@ -99,6 +99,12 @@ void ShardTiers::StartWork() {
   }
 }
 
+std::optional<bool> ShardTiers::HasCommitted(const PartitionId& id, ProducerId producer) const {
+  const auto found = tiers_.find(id);
+  if (found == tiers_.end() || !found->second.IsCurrent()) return std::nullopt;
+  return found->second.HasCommitted(producer);
+}
+
 v1::UploadReport ShardTiers::Report() const {
   v1::UploadReport report;
   report.set_flushes(replicas_.image().bucket().record().flushes());

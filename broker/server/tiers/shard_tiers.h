@@ -6,6 +6,7 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <utility>
 
@@ -13,6 +14,7 @@
 #include "broker/server/bucket/bucket_service.h"
 #include "broker/server/tiers/led_tier.h"
 #include "common/base/executor/executor.h"
+#include "common/base/types/ids.h"
 #include "common/data/config/broker_config.h"
 #include "common/data/metadata/delta.h"
 #include "common/data/metadata/partition.h"
@@ -45,6 +47,8 @@ class ShardTiers {
   void OnMetadata(const MetadataDelta* delta);
 
   v1::UploadReport Report() const;
+  // See LedTier::HasCommitted().
+  std::optional<bool> HasCommitted(const PartitionId& id, ProducerId producer) const;
 
  private:
   void EverySecond();

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "broker/partition/replica/pending_replicas.h"
+#include "broker/replication/types.h"
 #include "broker/server/bucket/task_host.h"
 #include "broker/server/bucket/tier_reads.h"
 #include "broker/tier/tier_reader.h"
@@ -68,17 +69,18 @@ Future<absl::Status> TierLoader::Download(v1::TierPointer pointer) {
       CO_RETURN_IF_ERROR(co_await Reset(first, std::nullopt, Offset(0)));
     }
     is_downloading_ = true;
-    CO_RETURN_IF_ERROR(co_await Append(std::move(found.read.batches)));
+    CO_RETURN_IF_ERROR(co_await Append(std::move(found.read.batches), Offset(pointer.end())));
   }
 }
 
-Future<absl::Status> TierLoader::Append(Buffer batches) {
+Future<absl::Status> TierLoader::Append(Buffer batches, Offset end) {
   while (!batches.empty()) {
     CO_RETURN_IF_ERROR(Get().status());
     const Future<absl::Status>::Promise changed;
     {
       const ReplicaHandle replica = elected_.replicas.FindForUpdate(elected_.id);
-      if (const auto bytes = replica->PrepareFollowerAppend({batches, Offset(), Offset()})) {
+      if (const auto bytes = replica->PrepareFollowerAppend(
+              {batches, Offset(), Offset(), replication::Round(), end})) {
         CO_RETURN_IF_ERROR(replica->AppendFromTier(batches.Sub(0, *bytes)));
         batches = batches.Sub(*bytes, batches.size() - *bytes);
         continue;

@@ -31,7 +31,8 @@ class TierLoader {
   Future<absl::Status> Reset(Offset offset, std::optional<LeaderEpoch> epoch_before,
                              Offset set_aside_from);
   Future<absl::Status> Download(v1::TierPointer pointer);
-  Future<absl::Status> Append(Buffer batches);
+  // `end` is the end of the backup, which may lack tombstones anywhere.
+  Future<absl::Status> Append(Buffer batches, Offset end);
 
   const ElectedReplica elected_;
   // True if the log has only batches of the backup.

@@ -1,11 +1,13 @@
 #include "broker/server/tiers/tier_plan.h"
 
 #include <cstdint>
+#include <string>
 
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
 #include "common/data/config/topic_config.h"
 #include "common/data/metadata/partition_tier.h"
+#include "conclave/v1/metadata_records.pb.h"
 #include "gtest/gtest.h"
 
 namespace conclave::broker {
@@ -68,6 +70,17 @@ TEST(TierPlanTest, ReplacesABackupThatIsTooLargeOrLacksTombstones) {
   EXPECT_EQ(StepFor(tier, {.stable = Offset(8)}).kind, kNothing);
   tier.mode = TierMode::kTiered;
   EXPECT_EQ(StepFor(tier, {.stable = Offset(20)}).kind, kDropBackup);
+}
+
+TEST(TierPlanTest, TheLargestRetentionLetsNothingExpire) {
+  const std::string most = std::to_string(INT64_MAX);
+  const TopicConfig config =
+      ResolveTopicConfig({{"retention.ms", most}, {"retention.bytes", most}}, 3);
+  v1::TierPointer pointer;
+  pointer.set_end(10);
+  pointer.set_record_bytes(200);
+  pointer.set_oldest_object_bytes(100);
+  EXPECT_FALSE(RetentionOf(config, {}, WallTime::FromUnixMillis(1'800'000'000'000)).IsDue(pointer));
 }
 
 TEST(TierPlanTest, RetentionCountsRecordsThatAreOnlyOnTheDisk) {

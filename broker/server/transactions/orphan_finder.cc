@@ -5,9 +5,12 @@
 #include <algorithm>
 #include <iterator>
 
+#include "broker/partition/replica/replica.h"
 #include "broker/server/transactions/marker_append.h"
 #include "common/base/error/error.h"
+#include "common/data/record/transaction_marker.h"
 #include "common/network/rpc/transaction_methods.h"
+#include "glog/logging.h"
 
 namespace conclave::broker {
 namespace {
@@ -83,27 +86,39 @@ void OrphanFinder::Ask(ProducerId producer, const Places& places) {
         for (const std::string& group : unfinished.groups())
           groups.erase({group, unfinished.number()});
         for (const auto& [id, last_offset] : last_offsets)
-          AbortInPartition(producer, id, last_offset);
+          EndInPartition(producer, id, last_offset);
         for (const auto& [group, number] : groups)
           groups_.AbortTransaction(group, producer, number);
       });
 }
 
-void OrphanFinder::AbortInPartition(ProducerId producer, const PartitionId& id,
-                                    Offset last_offset) {
+void OrphanFinder::EndInPartition(ProducerId producer, const PartitionId& id, Offset last_offset) {
   const ReplicaHandle replica = replicas_.FindForUpdate(id);
   if (!replica || replica->leader() == nullptr) return;
   const auto* open = replica->log().transactions().FindOpen(producer);
   if (open == nullptr) return;
   // The marker repeats the last known number, so that it affects no later transaction.
-  TransactionMarker abort{producer, open->epoch};
+  TransactionMarker marker{producer, open->epoch};
+  // Records after the end of the tier may belong to a later transaction.
+  if (const Offset uploaded = replica->tier().end();
+      open->first_offset < uploaded && last_offset < uploaded) {
+    const std::optional<bool> has_committed = has_committed_(id, producer);
+    if (!has_committed) return;
+    marker.is_commit = *has_committed;
+  }
   const auto& producers = replica->log().producers().producers();
   if (const auto known = producers.find(producer); known != producers.end() && known->second.marker)
-    abort.number = known->second.marker->number;
-  const auto is_orphan = [this, producer, last_offset](const Replica& leader) {
+    marker.number = known->second.marker->number;
+  const auto is_orphan = [this, producer, last_offset,
+                          is_commit = marker.is_commit](const Replica& leader) {
     if (leader.log().transactions().FindOpen(producer) == nullptr ||
         LastOffsetOf(leader, producer) != last_offset)
       return false;
+    if (is_commit) {
+      LOG(WARNING) << leader.name() << ": writes the commit marker of producer " << producer
+                   << " again, because the records in the bucket end before it";
+      return true;
+    }
     ++found_;
     LOG(ERROR) << leader.name() << ": aborts the transaction of producer " << producer
                << ", because its coordinator has finished it, but the log has no marker. The "
@@ -112,10 +127,10 @@ void OrphanFinder::AbortInPartition(ProducerId producer, const PartitionId& id,
                   "partitions";
     return true;
   };
-  AppendMarker(*replica, abort, LeaderEpoch(-1), peers_.executor().clock().WallNow(), is_orphan,
+  AppendMarker(*replica, marker, LeaderEpoch(-1), peers_.executor().clock().WallNow(), is_orphan,
                [](const absl::Status& status) {
                  LOG_IF(WARNING, !status.ok())
-                     << "cannot abort a transaction; the broker tries again: " << Describe(status);
+                     << "cannot end a transaction; the broker tries again: " << Describe(status);
                });
 }
 

@@ -2,7 +2,9 @@
 #define CONCLAVE_BROKER_SERVER_TRANSACTIONS_ORPHAN_FINDER_H_
 
 #include <cstdint>
+#include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -11,13 +13,16 @@
 #include "broker/partition/replica_set.h"
 #include "broker/server/coordinators/peer_caller.h"
 #include "broker/server/groups/group_service.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/partition.h"
 #include "conclave/v1/transaction.pb.h"
 
 namespace conclave::broker {
 
 // Aborts *orphans*: transactions that are open in a partition or a group of this shard, although
 // their coordinator has finished them. That happens only if a log has lost a committed marker, for
-// example in an unclean election. Without this class, such a transaction would hang for ever.
+// example in an unclean election or a restore. Without this class, such a transaction would hang
+// for ever. It commits an orphan instead if the bucket knows that this was its outcome.
 //
 // It asks the coordinator about every transaction that is open at two successive checks.
 //
@@ -27,8 +32,15 @@ class OrphanFinder {
  public:
   static constexpr Duration kCheckInterval = Duration::Seconds(5);
 
-  OrphanFinder(ReplicaSet& replicas, GroupService& groups, PeerCaller& peers)
-      : replicas_(replicas), groups_(groups), peers_(peers) {}
+  // Returns whether an uploaded transaction has committed; nullopt if that is not known yet.
+  using HasCommitted = std::function<std::optional<bool>(const PartitionId&, ProducerId)>;
+
+  OrphanFinder(ReplicaSet& replicas, GroupService& groups, PeerCaller& peers,
+               HasCommitted has_committed)
+      : replicas_(replicas),
+        groups_(groups),
+        peers_(peers),
+        has_committed_(std::move(has_committed)) {}
 
   // Starts the regular checks.
   void Start();
@@ -47,12 +59,13 @@ class OrphanFinder {
   std::map<ProducerId, Places> FindOpen() const;
   void Check();
   void Ask(ProducerId producer, const Places& places);
-  // Aborts the transaction, unless the producer has written to the partition after `last_offset`.
-  void AbortInPartition(ProducerId producer, const PartitionId& id, Offset last_offset);
+  // Ends the transaction, unless the producer has written to the partition after `last_offset`.
+  void EndInPartition(ProducerId producer, const PartitionId& id, Offset last_offset);
 
   ReplicaSet& replicas_;
   GroupService& groups_;
   PeerCaller& peers_;
+  const HasCommitted has_committed_;
   std::map<ProducerId, Places> at_last_check_;
   uint64_t found_ = 0;
 };

@@ -9,7 +9,7 @@
 #include "common/base/error/error.h"
 #include "common/base/random/random.h"
 #include "common/data/metadata/history_mark.h"
-#include "common/data/metadata/partition_tier.h"
+#include "common/data/metadata/offsets_topic.h"
 #include "conclave/v1/metadata_records.pb.h"
 #include "controller/core/base/partition_note.h"
 #include "controller/core/base/producer_ids.h"
@@ -49,7 +49,10 @@ absl::StatusOr<MetadataContents> RecoverMetadata(const MetadataImage& source, Qu
   v1::TierPointer empty_tier;
   empty_tier.set_owner(source.bucket().record().owner());
   for (auto& [id, topic] : contents.topics.Edit()) {
-    const bool is_uploaded = TierModeOf(source, *topic) != TierMode::kNone;
+    // The topic may have become tiered after the last change that the source knows.
+    const bool may_have_tier = source.bucket().is_set() &&
+                               !source.bucket().record().is_rehearsal() &&
+                               topic->name != kTransactionStateTopic;
     // AwaitsOperator() must be true for each deleted topic, even if a clock has gone back.
     if (topic->deletion && topic->deletion->unix_ms > source.history().changed_unix_ms)
       topic.Edit().deletion->unix_ms = source.history().changed_unix_ms;
@@ -64,7 +67,7 @@ absl::StatusOr<MetadataContents> RecoverMetadata(const MetadataImage& source, Qu
       // The bucket may have a tier that the source does not know. With this pointer, the leader
       // looks for one; see PartitionTier::is_outdated.
       const PartitionId partition_id{id, PartitionIndex(static_cast<int32_t>(i))};
-      if (is_uploaded && source.bucket().PointerOf(partition_id).owner() == 0) {
+      if (may_have_tier && source.bucket().PointerOf(partition_id).owner() == 0) {
         contents.bucket.SetPointer(partition_id, empty_tier);
       }
     }

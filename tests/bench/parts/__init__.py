@@ -63,6 +63,12 @@ _NEIGHBOURS = {
                          rounds=1, programs=_SLOW_VOLUME),
     "waiting-fetch": Part("parts.neighbours.waiting_fetch", "the cost of a fetch that waits on 1,000 partitions"),
 }
+_BUCKET = {
+    "bucket-reads": Part("parts.bucket.reads", "one reader and 100 readers of records in a bucket", rounds=1),
+    "bucket-uploads": Part("parts.bucket.uploads", "acknowledgements beside uploads to a bucket", rounds=1),
+    "bucket-broker": Part("parts.bucket.new_broker", "a new broker for 5 GB of tiered records (21 GB of disk)", rounds=1),
+    "bucket-requests": Part("parts.bucket.slow_partitions", "the requests of slow and idle partitions", rounds=1),
+}
 PARTS = {
     COMPARISON: Part("comparison.measure.measure", "everyday loads on Conclave and on a warm Kafka (the default)",
                      programs=_CEILINGS, takes_turns=True),
@@ -70,6 +76,7 @@ PARTS = {
                          takes_turns=True),
     **_NATIVE,
     **_NEIGHBOURS,
+    **_BUCKET,
     "balance": Part("parts.balance.measure", "acknowledgements while the balancer works (20 GB of disk)", rounds=1),
     "balance-slow": Part("parts.balance.measure", "the same with a limit of 20 MiB/s", rounds=1, arguments=("20MiB",)),
     "compaction": Part("parts.compaction.measure", "compaction of 2 GiB, with and without kills", rounds=1),
@@ -88,4 +95,4 @@ PARTS = {
 }
 # Each of these names stands for several parts.
 GROUPS = {"native": list(_NATIVE), "neighbours": list(_NEIGHBOURS), "scaling": ["speedup", "thread-shares"],
-          "all": list(PARTS)}
+          "bucket": list(_BUCKET), "all": list(PARTS)}

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <cstdint>
 #include <string>
 
 #include "absl/status/status.h"
@@ -6,6 +7,8 @@
 #include "common/base/random/random.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
+#include "common/data/metadata/image.h"
+#include "common/data/snapshot/snapshot_directory.h"
 #include "common/network/bucket/bucket.h"
 #include "common/network/bucket/bucket_error.h"
 #include "common/network/rpc/admin_methods.h"
@@ -18,6 +21,7 @@
 #include "tests/simulation/cluster/consumer_workload.h"
 #include "tests/simulation/cluster/recorder.h"
 #include "tests/simulation/cluster/scenario.h"
+#include "tests/simulation/controllers/quorum_workload.h"
 
 namespace conclave::cluster_sim {
 namespace {
@@ -25,6 +29,8 @@ namespace {
 // Topic "t" is tiered, and its disks keep no uploaded records.
 class BucketScenario : public Scenario {
  protected:
+  static constexpr uint64_t kReservedBytes = uint64_t{64} << 20;
+
   BucketScenario() : Scenario(Options()) {}
   ~BucketScenario() override { cluster_.executor().Stop(); }
 
@@ -32,6 +38,7 @@ class BucketScenario : public Scenario {
     ControlPlane::Options options = OptionsOf(/*brokers=*/3, /*has_journal=*/true);
     options.retention_check_interval = Duration::Seconds(1);
     options.max_shards = 2;
+    options.free_bytes_min = kReservedBytes;
     return options;
   }
 
@@ -56,6 +63,12 @@ class BucketScenario : public Scenario {
       Send(cluster_.LeaderOf("t", 0), std::to_string(++sent_) + std::string(200, 'x'), v1::ACKS_ALL,
            Duration::Seconds(5));
     }
+  }
+
+  void StopStore() {
+    plane().bucket().SetFilter([](const bucket::BucketRequest&) {
+      return bucket::BucketError(bucket::Failure::kUnavailable, "the store is down");
+    });
   }
 
   // Returns true if all replicas are in sync, and have given up all their records.
@@ -112,9 +125,7 @@ TEST_P(BucketScenario, NoRecordIsLostWhileBrokersControllersAndTheStoreFail) {
 }
 
 TEST_P(BucketScenario, TheDisksKeepEverythingWhileTheStoreIsDown) {
-  plane().bucket().SetFilter([](const bucket::BucketRequest&) {
-    return bucket::BucketError(bucket::Failure::kUnavailable, "the store is down");
-  });
+  StopStore();
   for (int round = 0; round < 10; ++round) {
     SendSome();
     cluster_.RunFor(Duration::Seconds(3));
@@ -128,10 +139,21 @@ TEST_P(BucketScenario, TheDisksKeepEverythingWhileTheStoreIsDown) {
   ExpectConsumerReadsEverything();
 }
 
+TEST_P(BucketScenario, ADiskThatFillsUpGivesUpUploadedRecords) {
+  ASSERT_EQ(cluster_.Alter("t", {{"local.retention.bytes", "-1"}}), "");
+  for (int i = 0; i < 5; ++i) SendSome();
+  cluster_.RunFor(Duration::Seconds(10));
+  ASSERT_FALSE(IsOnlyInBucket());
+  for (const int broker : Others(-1))
+    plane().DiskOf(broker).SetCapacity(plane().DiskOf(broker).used_bytes() + 6 * kReservedBytes);
+  ExpectConsumerReadsEverything();
+}
+
 TEST_P(BucketScenario, AReplacedDiskStartsAtTheEndOfTheTierAndCanLead) {
   for (int i = 0; i < 5; ++i) SendSome();
   ASSERT_TRUE(cluster_.RunUntil(kTimeout, [this] { return IsOnlyInBucket(); }))
       << cluster_.violation();
+  StopStore();
   for (int node = kFirstBroker; node < plane().nodes(); ++node) {
     plane().Crash(node);
     plane().ReplaceDisk(node, 0);
@@ -140,9 +162,61 @@ TEST_P(BucketScenario, AReplacedDiskStartsAtTheEndOfTheTierAndCanLead) {
     ASSERT_TRUE(cluster_.RunUntil(kTimeout * 2, [this] { return cluster_.IsWhole("t"); }))
         << cluster_.violation() << cluster_.WhyNotWhole("t");
   }
+  plane().bucket().SetFilter(nullptr);
   SendSome();
   ExpectConsumerReadsEverything();
   EXPECT_EQ(acknowledged_.size(), 18u);
+}
+
+TEST_P(BucketScenario, TheTierWinsAnUncleanElectionAndTheFormerLeaderRejoins) {
+  ASSERT_EQ(cluster_.Alter("t", {{"min.insync.replicas", "1"}}), "");
+  const int former = cluster_.LeaderOf("t", 0);
+  const int behind = Others(former)[0];
+  plane().Kill(behind);
+  cluster_.RunFor(Duration::Seconds(10));
+  for (int i = 0; i < 3; ++i) SendSome();
+  cluster_.RunFor(Duration::Seconds(10));
+  StopStore();
+  for (int i = 0; i < 20; ++i) SendAndWait(former, "only on the disks");
+  cluster_.RunFor(Duration::Seconds(2));
+  for (const int broker : Others(behind)) plane().Kill(broker);
+  plane().bucket().SetFilter(nullptr);
+  plane().Start(behind);
+  cluster_.RunFor(Duration::Seconds(15));
+  cluster_.ExcuseLoss("t", 0);
+  ASSERT_EQ(cluster_.ElectUncleanly("t", 0), "");
+  ASSERT_TRUE(cluster_.RunUntil(kTimeout, [&] { return cluster_.LeaderOf("t", 0) == behind; }));
+  EXPECT_EQ(cluster_.EndOf("t", 0), Offset(9));
+  acknowledged_.resize(9);
+  // Local retention makes the new leader forget the epoch of the former one.
+  for (int i = 0; i < 3; ++i) SendSome();
+  cluster_.RunFor(Duration::Seconds(10));
+  for (const int broker : Others(behind)) plane().Start(broker);
+  ExpectWholeAndNothingLost();
+}
+
+TEST_P(BucketScenario, ARecoveryFromOldMetadataFindsTheRecordsThatAreOnlyInTheBucket) {
+  // This metadata does not even know that the topic is tiered.
+  ASSERT_EQ(cluster_.Alter("t", {{"remote.storage.enable", "false"}}), "");
+  const MetadataImage old = plane().ImageOf(plane().Active());
+  ASSERT_EQ(cluster_.Alter("t", {{"remote.storage.enable", "true"}}), "");
+  for (int i = 0; i < 4; ++i) {
+    SendSome();
+    ASSERT_TRUE(cluster_.RunUntil(kTimeout, [this] { return IsOnlyInBucket(); }));
+  }
+  for (int node = 0; node < plane().nodes(); ++node) plane().Kill(node);
+  plane().RecoverQuorum(0, old);
+  plane().Start(0);
+  control_sim::QuorumWorkload quorum(plane(), Random(1));
+  quorum.Replace(1, [&quorum] { quorum.Replace(2, [] {}); });
+  for (const int broker : Others(-1)) {
+    ASSERT_TRUE(SnapshotDirectory(plane().DiskOf(broker), "data").MoveInto("old").ok());
+    plane().Start(broker);
+  }
+  ExpectWholeAndNothingLost();
+  ASSERT_EQ(cluster_.Alter("t", {{"remote.storage.enable", "true"}}), "");
+  ExpectConsumerReadsEverything();
+  EXPECT_EQ(acknowledged_.size(), 13u);
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, BucketScenario, testing::Range(1, 5));

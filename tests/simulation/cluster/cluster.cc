@@ -6,11 +6,15 @@
 
 #include "broker/log/segments/segment.h"
 #include "broker/partition/testing/blocking_read.h"
+#include "broker/tier/part_cache.h"
+#include "broker/tier/tier_reader.h"
 #include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 #include "common/data/config/topic_config.h"
 #include "common/data/record/batch_check.h"
 #include "common/data/record/batch_header.h"
 #include "common/data/record/record_conversion.h"
+#include "common/network/bucket/testing/bucket_world.h"
 #include "common/network/rpc/client.h"
 #include "common/network/rpc/produce_payloads.h"
 
@@ -452,10 +456,21 @@ std::vector<std::optional<std::string>> Cluster::ReadAll(const std::string& topi
     return values;
   }
   const broker::Replica& replica = *plane_.FindReplica(leader, IdOf(topic, partition));
-  Offset at = replica.log().log_start();
+  // The copy of the store has no faults, and the cluster stands still meanwhile.
+  bucket::BucketWorld copy;
+  copy.store.objects() = plane_.bucket().objects();
+  tier::PartCache cache(copy.client, size_t{4} << 20);
+  const tier::TierReader uploaded({cache, replica.id(), replica.tier().pointer});
+  const auto read_at = [&](Offset from) -> absl::StatusOr<log::LogRead> {
+    if (from >= replica.reader().local_start())
+      return replica.log().Read(from, size_t{1} << 20, replica.high_watermark());
+    ASSIGN_OR_RETURN(tier::TierRead found, copy.Wait(uploaded.Read(from, size_t{1} << 20)));
+    return std::move(found.read);
+  };
+  Offset at = replica.reader().start();
   values.resize(static_cast<size_t>(at.value()));
   while (at < replica.high_watermark()) {
-    const auto read = replica.log().Read(at, size_t{1} << 20, replica.high_watermark());
+    const auto read = read_at(at);
     if (!read.ok() || read->batches.empty()) break;
     const auto run = CheckBatchRun(read->batches);
     for (const PlacedBatch& placed : *run) {

@@ -130,8 +130,8 @@ class Cluster {
   std::optional<Offset> EndOf(const std::string& topic, int partition);
   // Returns the greatest high watermark of all running replicas. Needs no active controller.
   Offset CommittedEndOf(const std::string& topic, int partition);
-  // Returns all values below the leader's high watermark. The index is the offset. Records that
-  // retention has deleted are nullopt.
+  // Returns all values below the leader's high watermark, also those in the bucket. The index is
+  // the offset. Records that retention has deleted are nullopt.
   std::vector<std::optional<std::string>> ReadAll(const std::string& topic, int partition);
   Transport& transport() { return *transport_; }
   SimExecutor& executor() { return executor_; }

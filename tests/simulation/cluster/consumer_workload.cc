@@ -6,18 +6,14 @@
 #include "common/base/error/error.h"
 
 namespace conclave::cluster_sim {
-namespace {
-
-constexpr char kProcess[] = "consumer";
-
-}  // namespace
 
 using control_sim::ControlPlane;
 
 ConsumerWorkload::ConsumerWorkload(Cluster& cluster, const Random& random, Recorder& recorder,
-                                   std::string topic, int partitions)
+                                   std::string topic, int partitions, std::string process)
     : cluster_(cluster),
       recorder_(recorder),
+      process_(std::move(process)),
       topic_(std::move(topic)),
       topic_id_(cluster.IdOf(topic_, 0).topic),
       partitions_(partitions),
@@ -41,7 +37,7 @@ void ConsumerWorkload::Start() {
     std::vector<client::Consumer::Assignment> all;
     for (int i = 0; i < partitions_; ++i) {
       all.push_back({{topic_, PartitionIndex(i)}, client::StartAt::At(Offset(0))});
-      auto position = recorder_.Completed<history::Position>(kProcess, recorder_.Now());
+      auto position = recorder_.Completed<history::Position>(process_, recorder_.Now());
       position.key = recorder_.KeyOf(topic_, i);
       position.from = 0;
       recorder_.Add(std::move(position));
@@ -69,14 +65,14 @@ void ConsumerWorkload::Skip(const client::ConsumerEvent& event) {
     return cluster_.Break("the consumer is at offset " + std::to_string(next) +
                           ", but reports: " + Describe(event.status));
   }
-  recorder_.SkippedTo(kProcess, {topic_id_, event.partition.partition}, event.to);
+  recorder_.SkippedTo(process_, {topic_id_, event.partition.partition}, event.to);
   next = event.to.value();
   ++skips_;
 }
 
 void ConsumerWorkload::Take(const client::PartitionRecords& records, history::Time invoke) {
   int64_t& next = next_[static_cast<size_t>(records.partition.partition.value())];
-  recorder_.Polled(kProcess, records, invoke);
+  recorder_.Polled(process_, records, invoke);
   for (const RecordView& record : records.records) {
     if (record.offset != Offset(next)) {
       return cluster_.Break("polled offset " + ToString(record.offset) + " of partition " +

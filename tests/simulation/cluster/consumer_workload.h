@@ -21,9 +21,9 @@ namespace conclave::cluster_sim {
 // deleted. If brokers have racks, it reads from its own.
 class ConsumerWorkload {
  public:
-  // `recorder` must outlive this object.
+  // `recorder` must outlive this object. `process` names the consumer in the history.
   ConsumerWorkload(Cluster& cluster, const Random& random, Recorder& recorder, std::string topic,
-                   int partitions);
+                   int partitions, std::string process = "consumer");
 
   void Start();
 
@@ -41,6 +41,7 @@ class ConsumerWorkload {
 
   Cluster& cluster_;
   Recorder& recorder_;
+  const std::string process_;
   const std::string topic_;
   const TopicId topic_id_;
   const int partitions_;

@@ -5,6 +5,7 @@
 #include "broker/log/small_files/partition_file.h"
 #include "common/base/error/error.h"
 #include "common/data/metadata/offsets_topic.h"
+#include "common/data/metadata/partition_tier.h"
 #include "common/data/record/batch_check.h"
 
 namespace conclave::cluster_sim {
@@ -120,8 +121,8 @@ std::string DataInvariants::Compare(int node, const broker::Replica& replica, Se
     ForgetDurable(node, replica);
   }
   if (start < seen.log_start) return "the log start fell to " + ToString(start);
-  seen.log_start = start;
-  if (start > DeletedBelow(replica.id())) deleted_below_[replica.id()] = start;
+  const bool has_moved = std::exchange(seen.log_start, start) < start;
+  if (std::string broken = CheckLogStart(node, replica, has_moved); !broken.empty()) return broken;
   const Offset high_watermark = replica.high_watermark();
   if (high_watermark == seen.high_watermark) return "";
   if (high_watermark < seen.high_watermark) {
@@ -131,6 +132,24 @@ std::string DataInvariants::Compare(int node, const broker::Replica& replica, Se
   if (high_watermark > end) return "high watermark is greater than the log end";
   seen.high_watermark = high_watermark;
   return Verify(node, replica, seen);
+}
+
+std::string DataInvariants::CheckLogStart(int node, const broker::Replica& replica,
+                                          bool has_moved) {
+  const PartitionTier& tier = replica.tier();
+  const Offset start = replica.log().log_start();
+  Offset& uploaded = uploaded_below_[replica.id()];
+  if (!tier.pointer.is_backup()) uploaded = std::max(uploaded, tier.end());
+  const bool is_uploaded = start <= uploaded;
+  if (has_moved && is_uploaded) ++counters_.given_up;
+  const Offset deleted = std::max(tier.start(), is_uploaded ? Offset(0) : start);
+  Offset& deleted_below = deleted_below_[replica.id()];
+  deleted_below = std::max(deleted_below, deleted);
+  if (deleted == Offset(0) || replica.config().retention_bytes ||
+      !plane_.ImageOf(node).bucket().is_set())
+    return "";
+  return "records below " + ToString(deleted) +
+         " are deleted before their upload; the tier ends at " + ToString(uploaded);
 }
 
 std::string DataInvariants::Verify(int node, const broker::Replica& replica, Seen& seen) {

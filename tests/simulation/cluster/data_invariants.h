@@ -30,6 +30,7 @@ namespace conclave::cluster_sim {
 // - Below their high watermarks, all replicas have the same batches at the same offsets. For
 // batches
 //   that compaction has changed, the rules of CompactedHistory apply instead.
+// - With a bucket, a record leaves a disk only after its upload, unless the topic has retention.
 // - A record that was acknowledged with acks=all is synced on as many disks as the minimum ISR
 //   requires (with flush.policy=fsync).
 class DataInvariants {
@@ -44,7 +45,8 @@ class DataInvariants {
   std::string Acknowledged(const PartitionId& id, const std::string& topic, Offset offset,
                            size_t synced_copies);
   bool IsCommitted(const PartitionId& id, Offset offset) const;
-  // Returns the greatest log start offset that any replica has had.
+  // Returns the greatest log start offset that any replica has had. Records in the bucket do not
+  // count as deleted.
   Offset DeletedBelow(const PartitionId& id) const;
 
   // `observer` gets each batch once, when it is committed, in the order of the partition's offsets.
@@ -71,6 +73,8 @@ class DataInvariants {
     uint64_t acknowledged = 0;
     uint64_t truncations = 0;
     uint64_t log_starts_moved = 0;
+    // How often a disk gave up records that the bucket has.
+    uint64_t given_up = 0;
     // How often a follower was rebuilt because its log ended before the leader's log started.
     uint64_t rebuilt = 0;
     // The number of replicas that were replaced because of damage.
@@ -118,6 +122,9 @@ class DataInvariants {
   // Compares the replica with its previous state.
   void ForgetDurable(int node, const broker::Replica& replica);
   std::string Compare(int node, const broker::Replica& replica, Seen& seen);
+  // Notes which records are deleted for good. `has_moved` is true if the log start has just
+  // increased.
+  std::string CheckLogStart(int node, const broker::Replica& replica, bool has_moved);
   // Compares the records that are newly below the high watermark with those of the other replicas.
   std::string Verify(int node, const broker::Replica& replica, Seen& seen);
   std::string VerifyBatch(const PartitionId& id, const BatchHeader& header, const Buffer& batch,
@@ -131,6 +138,8 @@ class DataInvariants {
   std::map<PartitionId, std::map<Offset, Committed>> history_;
   std::map<PartitionId, CompactedHistory> compacted_;
   std::map<PartitionId, Offset> deleted_below_;
+  // The greatest end of a tier that any replica has known.
+  std::map<PartitionId, Offset> uploaded_below_;
   BatchObserver batch_observer_;
   // The index is the node.
   std::vector<std::map<PartitionId, Seen>> seen_;

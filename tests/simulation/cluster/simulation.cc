@@ -16,6 +16,7 @@
 #include "common/data/config/topic_config.h"
 #include "common/data/metadata/offsets_topic.h"
 #include "tests/simulation/cluster/balance_workload.h"
+#include "tests/simulation/cluster/bucket_workload.h"
 #include "tests/simulation/cluster/changelog_workload.h"
 #include "tests/simulation/cluster/cluster.h"
 #include "tests/simulation/cluster/consumer_workload.h"
@@ -32,6 +33,7 @@
 #include "tests/simulation/cluster/recorder.h"
 #include "tests/simulation/cluster/removal_workload.h"
 #include "tests/simulation/cluster/settings_workload.h"
+#include "tests/simulation/cluster/transactions/transaction_context.h"
 #include "tests/simulation/cluster/transactions/transaction_workload.h"
 #include "tests/simulation/cluster/undelete_workload.h"
 #include "tests/simulation/controllers/quorum_workload.h"
@@ -102,7 +104,9 @@ class Run : private control_sim::ControlPlane::Observer {
       if (swarm_.changes_settings) settings.Begin();
       if (swarm_.undeletes)
         undeletes_.emplace(cluster_, random_.Fork("undelete"), result_.coverage).Begin();
+      if (swarm_.has_bucket) StartBucket();
       cluster_.RunFor(swarm_.faults_for);
+      if (bucket_) bucket_->End();
       if (undeletes_) undeletes_->End();
       settings.End();
       directories.End();
@@ -213,6 +217,15 @@ class Run : private control_sim::ControlPlane::Observer {
     if (swarm_.has_transactions) StartTransactions();
     if (swarm_.admin) cluster_.plane().admin().Start(swarm_.between_admin_requests);
     if (!swarm_.changelog_settings.empty()) StartCompaction();
+  }
+
+  void StartBucket() {
+    std::vector<std::string> topics = {kTopic};
+    if (swarm_.has_transactions) topics.push_back(TransactionContext::kTopic);
+    bucket_
+        .emplace(cluster_, random_.Fork("bucket"), recorder_, result_.coverage, topics,
+                 swarm_.partitions)
+        .Begin();
   }
 
   void StartCompaction() {
@@ -450,6 +463,7 @@ class Run : private control_sim::ControlPlane::Observer {
             kReadWithin, "the group has not read and committed everything, and nothing more",
             [&] { return group_ == nullptr || group_->IsAtEnd(); },
             [&] { return group_ == nullptr ? 0 : group_->Committed(); }) &&
+        (!bucket_ || bucket_->CheckFinal()) &&
         // A session that a fault has broken may have ended only now.
         AwaitNowAndThen(kWholeWithin, "not whole at the end", [&] { return IsAllCommitted(); });
     if (!quiet) return cluster_.plane().WriteTrace(cluster_.WhyNotWhole(kTopic));
@@ -528,6 +542,7 @@ class Run : private control_sim::ControlPlane::Observer {
     coverage.Count("logs shorter after a restart", cluster_.counters().recovered_shorter);
     coverage.Count("operations checked", recorder_.history().operations());
     coverage.Count("log starts moved", cluster_.counters().log_starts_moved);
+    coverage.Count("uploaded segments given up", cluster_.counters().given_up);
     coverage.Count("followers rebuilt", cluster_.counters().rebuilt);
     coverage.Count("compactions", cluster_.counters().compactions);
     coverage.Count("compactions of offsets", cluster_.counters().offsets_compactions);
@@ -560,6 +575,7 @@ class Run : private control_sim::ControlPlane::Observer {
   std::optional<OffsetsWorkload> offsets_;
   std::optional<OrderWorkload> order_;
   std::optional<UndeleteWorkload> undeletes_;
+  std::optional<BucketWorkload> bucket_;
   std::optional<RemovalWorkload> removals_;
   std::optional<ReassignmentWorkload> moves_;
   std::optional<ChangelogWorkload> changelog_;

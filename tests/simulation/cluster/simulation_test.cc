@@ -48,6 +48,8 @@ constexpr std::pair<const char*, uint64_t> kFloors[] = {
     {"transactional producer ids replaced", 3},
     {"committed records fetched by Kafka consumers", 1'000},
     {"records copied exactly once", 200},
+    {"bytes read from the bucket", 10'000},
+    {"uploaded segments given up", 100},
     // Faults of processes and disks.
     {"broker crashes", 60},
     {"leader crashes", 38},
@@ -66,6 +68,7 @@ constexpr std::pair<const char*, uint64_t> kFloors[] = {
     {"lasting faults", 3},
     {"members crashed", 16},
     {"members paused", 10},
+    {"outages of the store", 2},
     // Faults of the network.
     {"brokers cut from brokers", 46},
     {"nodes isolated", 26},

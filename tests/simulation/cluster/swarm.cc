@@ -163,6 +163,10 @@ Swarm Swarm::Draw(Random random) {
   DrawBalance(random.Fork("balancer"), swarm);
   swarm.changes_settings = random.Fork("settings").Chance(0.25);
   swarm.undeletes = random.Fork("undelete").Chance(0.3);
+  swarm.has_bucket = random.Fork("bucket").Chance(0.25);
+  if (swarm.has_bucket && !swarm.retention)
+    swarm.cluster.retention_check_interval =
+        std::min(swarm.cluster.retention_check_interval, Millis(1'000));
   // Real brokers keep some disk space free (log.dir.free.bytes.min). Most seeds switch this off, so
   // that writes fail on a full disk.
   if (random.Fork("reserve").Chance(0.4)) swarm.cluster.free_bytes_min = 32 << 10;
@@ -173,6 +177,7 @@ Swarm Swarm::Draw(Random random) {
 std::map<std::string, bool> Swarm::Features() const {
   return {
       {"balancer", balances},
+      {"bucket", has_bucket},
       {"compaction", !changelog_settings.empty()},
       {"damaged_journals", damages_journals},
       {"deleted_records", between_removals.has_value()},
@@ -232,7 +237,7 @@ void Swarm::KeepOneProducer(int sends_a_second) {
   between_sends = Duration::Nanoseconds(2'000'000'000 / sends_a_second);
   offsets = admin = upgrades = checks_order = changes_quorum = has_lasting_fault = false;
   cluster.has_kafka_listeners = has_transactions = false;
-  balances = changes_settings = false;
+  balances = changes_settings = has_bucket = false;
   between_removals.reset();
   between_moves.reset();
   changelog_settings.clear();

@@ -62,6 +62,8 @@ struct Swarm {
   bool changes_settings = false;
   // Whether an operator deletes and undeletes topics with records; see UndeleteWorkload.
   bool undeletes = false;
+  // Whether the cluster gets a bucket and tiered topics; see BucketWorkload.
+  bool has_bucket = false;
   // Whether an administrator creates and deletes other topics.
   bool admin = false;
   Duration between_admin_requests;

@@ -1,17 +1,28 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <deque>
 #include <optional>
 #include <string>
+#include <tuple>
+#include <utility>
 #include <vector>
 
+#include "absl/status/status.h"
 #include "client/group/coordinator_caller.h"
+#include "common/base/random/random.h"
+#include "common/base/types/time.h"
 #include "common/data/metadata/offsets_topic.h"
 #include "common/data/record/batch_builder.h"
 #include "common/data/record/transaction_marker.h"
+#include "common/network/rpc/admin_methods.h"
 #include "common/network/rpc/fetch_payloads.h"
 #include "common/network/rpc/produce_payloads.h"
 #include "common/network/rpc/transaction_methods.h"
+#include "conclave/v1/bucket.pb.h"
+#include "conclave/v1/errors.pb.h"
+#include "gmock/gmock.h"
+#include "gtest/gtest.h"
 #include "tests/simulation/cluster/scenario.h"
 
 namespace conclave::cluster_sim {
@@ -51,9 +62,13 @@ class TransactionScenario : public Scenario {
                                           Request request) {
     request.set_transactional_id(writer_);
     std::optional<absl::StatusOr<Response>> answer;
+    client::CoordinatorCaller& coordinator = coordinators_.emplace_back(
+        client::CoordinatorCaller::Options{.bootstrap = plane().BrokerEndpoints(),
+                                           .is_for_transactions = true},
+        writer_, cluster_.transport(), cluster_.executor(), Random(1));
     cluster_.executor().Post([&] {
-      coordinator_.Call<Request, Response>(method, request, cluster_.scheduler().now() + kTimeout,
-                                           nullptr, [&](auto result) { answer = result; });
+      coordinator.Call<Request, Response>(method, request, cluster_.scheduler().now() + kTimeout,
+                                          nullptr, [&](auto result) { answer = result; });
     });
     cluster_.RunUntil(kTimeout * 2, [&] { return answer.has_value(); });
     return answer.value();
@@ -69,7 +84,7 @@ class TransactionScenario : public Scenario {
   v1::ErrorCode Write(const std::string& topic, const std::string& value, int sequence = 0,
                       bool is_added = false) {
     RecordView record;
-    record.value = value;
+    record.key = record.value = value;
     record.timestamp_ms = cluster_.executor().clock().WallNow().unix_millis();
     BatchBuilder builder;
     builder.Add(record);
@@ -112,12 +127,7 @@ class TransactionScenario : public Scenario {
     return replica != nullptr && replica->last_stable_offset() == replica->log().log_end();
   }
 
-  client::CoordinatorCaller coordinator_{
-      {.bootstrap = plane().BrokerEndpoints(), .is_for_transactions = true},
-      "id",
-      cluster_.transport(),
-      cluster_.executor(),
-      Random(1)};
+  std::deque<client::CoordinatorCaller> coordinators_;
   v1::TransactionalProducer producer_;
   // The transactional id that all requests name.
   std::string writer_ = "id";
@@ -203,6 +213,39 @@ TEST_P(TransactionScenario, ATransactionEndsAlthoughAllDisksAreFull) {
   cluster_.RunFor(Duration::Seconds(10));
   ASSERT_EQ(Write("t", "second", 1), v1::OUT_OF_RESOURCES);
   EXPECT_TRUE(cluster_.RunUntil(Duration::Seconds(60), [this] { return IsStable("t"); }));
+}
+
+TEST_P(TransactionScenario, ATransactionKeepsItsOutcomeIfABackupEndsBeforeItsMarker) {
+  ASSERT_EQ(cluster_.CreateTopic("c", 1, 1, {{"cleanup.policy", "compact"}}), "");
+  const auto begin = [this](const std::string& id) {
+    writer_ = id;
+    Init();
+    EXPECT_EQ(Write("c", id), v1::NONE);
+    return producer_;
+  };
+
+  const auto committed = begin("committed");
+  const auto aborted = begin("aborted");
+  begin("open");
+  std::tie(writer_, producer_) = std::pair("committed", committed);
+  End(true);
+  std::tie(writer_, producer_) = std::pair("aborted", aborted);
+  End(false);
+  v1::SetBucketRequest bucket;
+  bucket.set_url(ControlPlane::kBucketUrl);
+  ASSERT_EQ(Ask(kFirstBroker, admin_methods::kSetBucket, bucket).status(), absl::OkStatus());
+  cluster_.RunFor(Duration::Seconds(5));
+  ASSERT_EQ(plane().ImageOf(kFirstBroker).bucket().PointerOf(cluster_.IdOf("c", 0)).end(), 2);
+
+  const int broker = cluster_.LeaderOf("c", 0);
+  plane().Crash(broker);
+  plane().ReplaceDisk(broker, 0);
+  plane().Start(broker);
+  cluster_.RunFor(Duration::Seconds(15));
+  cluster_.ExcuseLoss("c", 0);
+  ASSERT_EQ(cluster_.ElectUncleanly("c", 0), "");
+  ASSERT_TRUE(cluster_.RunUntil(kTimeout, [this] { return IsStable("c"); }));
+  EXPECT_THAT(Read("c"), ElementsAre("committed"));
 }
 
 TEST_P(TransactionScenario, ASearchByTimeDoesNotFindAMarker) {

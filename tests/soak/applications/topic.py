@@ -8,18 +8,30 @@ from applications.producer import Ticker
 from checks.ledger import Ledger, Record
 from checks.progress import Stalled
 
+TIERED = {"remote.storage.enable": "true", "local.retention.ms": "2s", "segment.bytes": "32KiB"}
+
+
+def parse_records(lines):
+    """Reads the output of `conclave consume --format json`."""
+    return [Record(*map(json.loads(line).get, Record._fields)) for line in lines.splitlines()]
+
 
 class Topic:
-    """`settings` are those of the topic. With `keeps_all`, they must not delete any record."""
+    """`settings` are those of the topic. With `keeps_all`, they must not delete any record. If the
+    cluster has a bucket, half of the topics that `may_be_tiered` are tiered."""
 
-    def __init__(self, episode, partitions=3, settings=None, keeps_all=True):
+    def __init__(self, episode, partitions=3, settings=None, keeps_all=True, may_be_tiered=True):
         self.episode, self.partitions, self.name = episode, partitions, episode.new_name("topic")
         self.ledger = Ledger(self.fail, keeps_all)
         # The groups that must keep up.
         self.groups = []
         self._soak = episode.soak
+        settings = settings or {}
+        self.is_compacted = "compact" in settings.get("cleanup.policy", "")
+        if may_be_tiered and not self.is_compacted and self._soak.has_bucket.is_set() and episode.random.random() < 0.5:
+            settings = TIERED | settings
         self._soak.repeat("topic", "create", self.name, "--partitions", partitions, "--replicas", 3,
-                          *(f"--config={key}={value}" for key, value in (settings or {}).items()),
+                          *(f"--config={key}={value}" for key, value in settings.items()),
                           done_if="TOPIC_ALREADY_EXISTS")
         episode.topics.append(self)
         self._ticker = Ticker(self, episode.libraries(kafka=False)).start()
@@ -59,8 +71,7 @@ class Topic:
         return self.read_all()
 
     def read_all(self):
-        lines = self._soak.repeat("consume", self.name, "--from-beginning", "--exit-at-end", "--format", "json")
-        return [Record(*map(json.loads(line).get, Record._fields)) for line in lines.splitlines()]
+        return parse_records(self._soak.repeat("consume", self.name, "--from-beginning", "--exit-at-end", "--format", "json"))
 
     def save_writes(self, directory):
         with open(directory / f"{self.name}.writes.jsonl", "w", encoding="utf-8") as file:

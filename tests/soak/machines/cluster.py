@@ -3,6 +3,7 @@
 import itertools
 import json
 import os
+import re
 
 from machines.network import Network
 from machines.node import Node
@@ -33,10 +34,10 @@ class Cluster:
     """Starts with three controllers and four brokers. New processes and the commands of the operator
     use the directory `programs`."""
 
-    def __init__(self, directory, programs, clock_library, journal):
+    def __init__(self, directory, programs, clock_library, journal, store):
         self.directory, self.programs = directory, programs
         self.clock_library, self.journal = clock_library, journal
-        self.network = Network(directory)
+        self.network, self.store = Network(directory), store
         self._authority = directory / "authority"
         self.ca_file = self._authority / "ca.crt"
         self.controllers, self.brokers = [], []
@@ -48,6 +49,7 @@ class Cluster:
         os.environ["CONCLAVE_CLIENT_CONFIG"] = str(directory / "admin/client.toml")
 
     def start(self):
+        self.store.start()
         self.controllers = [Node(self, "controller", number) for number in (1, 2, 3)]
         voters = ",".join(f"{node.id}@{node.address}#{self._local('storage', 'random-id')['id']}"
                           for node in self.controllers)
@@ -99,6 +101,10 @@ class Cluster:
     def has_undelete(self):
         """Versions before 0.3.0 lack the command."""
         return "undelete" in self.command("topic", "--help")
+
+    def supports_bucket(self):
+        """Versions before 0.3.0 lack the command, and refuse its settings."""
+        return bool(re.search(r"(?m)^ +bucket ", run(self.programs / "conclave", "--help")))
 
     def _install(self, node, settings):
         self._local("cert", "node", node.directory / "tls", "--authority", self._authority,

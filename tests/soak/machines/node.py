@@ -39,6 +39,8 @@ class Node:
         return self.name
 
     def start(self):
+        if self.role == "broker" and self._cluster.supports_bucket():
+            self.settings["bucket.allowed"] = self._cluster.store.allowed
         config = self.directory / "conclave.toml"
         config.write_text("".join(f'"{key}" = {json.dumps(value, default=str)}\n'
                                   for key, value in self.settings.items()))

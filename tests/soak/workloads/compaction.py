@@ -5,11 +5,11 @@ from applications.topic import Topic
 from applications.transactor import Transactor
 from checks.ledger import Outcome, name_of
 
-_SETTINGS = {"cleanup.policy": "compact", "segment.bytes": "8KiB", "min.cleanable.dirty.ratio": 0.01,
+SETTINGS = {"cleanup.policy": "compact", "segment.bytes": "8KiB", "min.cleanable.dirty.ratio": 0.01,
              "delete.retention.ms": "15s"}
 
 
-class _Keys:
+class Keys:
     """Draws the records of one producer. No other producer has its keys, and a deleted key is never
     used again."""
 
@@ -26,7 +26,7 @@ class _Keys:
         return drawn
 
 
-def _check_latest_values(topic, final):
+def check_latest_values(topic, final):
     """The last acknowledged record of a key wins, or a later one with an unknown outcome."""
     acknowledged, allowed = {}, {}
     for write in topic.ledger.writes.values():
@@ -47,11 +47,11 @@ def _check_latest_values(topic, final):
 
 
 def run(episode):
-    topic = Topic(episode, partitions=2, settings=_SETTINGS, keeps_all=False)
+    topic = Topic(episode, partitions=2, settings=SETTINGS, keeps_all=False)
     writers, readers = episode.libraries(exactly_once=True), episode.libraries()
-    Producer(topic, writers, lifetime=5, draw=_Keys(), rest=0.3).start()
+    Producer(topic, writers, lifetime=5, draw=Keys(), rest=0.3).start()
     if episode.random.random() < 0.5:
-        Transactor(topic, writers, draw=_Keys()).start()
+        Transactor(topic, writers, draw=Keys()).start()
         readers = episode.libraries(skips_aborted_records=True)
     topic.start_group(readers)
     episode.work(40)
@@ -59,5 +59,5 @@ def run(episode):
         topic.start_group([library])
     final = topic.finish()
     topic.ledger.check(final, may_be_deleted=lambda write: True)
-    _check_latest_values(topic, final)
+    check_latest_values(topic, final)
     episode.soak.journal.count("records that compaction has removed", topic.ledger.count_removed(final))

@@ -10,7 +10,7 @@ RUNS_ALL_THE_TIME = True
 
 
 def run(episode):
-    topic = Topic(episode, partitions=6, settings={"segment.bytes": "4MiB"})
+    topic = Topic(episode, partitions=6, settings={"segment.bytes": "4MiB"}, may_be_tiered=False)
     for library in episode.libraries():
         Producer(topic, [library], lifetime=math.inf, rest=2).start()
         topic.start_group([library], lifetime=math.inf)

@@ -8,7 +8,7 @@ RUNS_ALL_THE_TIME = True
 
 
 def run(episode):
-    topic = Topic(episode, partitions=2, settings={"segment.bytes": "4MiB"})
+    topic = Topic(episode, partitions=2, settings={"segment.bytes": "4MiB"}, may_be_tiered=False)
     libraries = episode.libraries(exactly_once=True)
     for library in libraries:
         Transactor(topic, [library], lifetime=300, rest=4).start()

@@ -11,6 +11,7 @@
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/types/time.h"
+#include "common/network/bucket/bucket_url.h"
 #include "conclave/v1/bucket.pb.h"
 #include "conclave/v1/errors.pb.h"
 #include "tools/cli/base/cli.h"
@@ -109,6 +110,9 @@ int UnsetBucket(const Globals& globals, bool allow_deletion) {
 }
 
 int SetOrRestore(const Globals& globals, const RestoreOptions& options, bool restores) {
+  // A URL with a password must not reach the audit log.
+  if (const auto url = bucket::BucketUrl::Parse(options.url); !url.ok())
+    return Report(url.status());
   const auto access = FindCluster(globals);
   if (!access.ok()) return ReportNoCluster(access.status());
   if (restores && !ConfirmRestore(options)) return kRefused;
@@ -169,7 +173,8 @@ void AddBucketCommands(Command& app, const Globals& globals, Run& run) {
   add("unset", "Stop using the bucket. Its objects stay, but this cluster cannot use them again",
       [&globals, allow_deletion] { return UnsetBucket(globals, *allow_deletion); })
       ->AddFlag("--allow-deletion", *allow_deletion,
-                "Continue even if some records are only in the bucket");
+                "Continue even if some records are only in the bucket. Each partition then keeps "
+                "only what its leader has on its disk");
 }
 
 }  // namespace conclave::tools

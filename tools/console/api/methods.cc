@@ -126,6 +126,7 @@ const std::map<std::string, ApiMethod>& ApiMethods() {
       {"GetBalance", From(kRead, &AdminClient::GetBalance)},
       {"AlterBalance", From(kChange, &AdminClient::AlterBalance)},
 
+      {"GetBucket", From(kRead, &AdminClient::GetBucket)},
       {"DescribeSettings", From(kRead, &AdminClient::DescribeSettings)},
       {"AlterBrokerConfigs", From(kChange, &AdminClient::AlterBrokerConfigs)},
 

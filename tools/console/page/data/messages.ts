@@ -179,6 +179,21 @@ export interface Balance {
   remainingSeconds?: Int64;
 }
 
+export interface BucketReport {
+  uploads: { lagBytes: Int64; lagMs: Int64 }[];
+  requests: Record<string, Int64>;
+  errors: Record<string, Int64>;
+  writtenBytes: Int64;
+  readBytes: Int64;
+}
+export type BucketTopic = { name: string; use: "NONE" | "TIERED" | "BACKUP" | "DRAINING"; bytes: Int64 };
+export interface BucketStatus {
+  bucket?: { url: string };
+  topics: BucketTopic[];
+  brokers: Record<string, BucketReport>;
+  findings: Finding[];
+}
+
 export type User = { name: string; credentials: { mechanism: string }[] };
 export interface Acl {
   resourceType: string;

@@ -1,6 +1,7 @@
 import { Component, ReactNode } from "react";
 import { AclsView } from "../administration/acls_view";
 import { BalancerView } from "../administration/balancer_view";
+import { BucketView } from "../administration/bucket_view";
 import { TransactionsView } from "../administration/transactions_view";
 import { UsersView } from "../administration/users_view";
 import { ClientsView } from "../clients/clients_view";
@@ -21,6 +22,7 @@ const LISTS = new Map([
   ["clients", ClientsView],
   ["transactions", TransactionsView],
   ["balancer", BalancerView],
+  ["bucket", BucketView],
   ["settings", SettingsView],
   ["users", UsersView],
   ["acls", AclsView],

@@ -14,7 +14,7 @@ import { TrafficCharts } from "./traffic_charts";
 
 const MAX_TOPICS_OF_FINDING = 4;
 
-function FindingNotice({ finding }: { finding: Finding }) {
+export function FindingNotice({ finding }: { finding: Finding }) {
   const others = finding.partitions.length - MAX_TOPICS_OF_FINDING;
   return (
     <Notice tone={finding.isWarning ? "warning" : "bad"} title={sentence(finding.what)}>
