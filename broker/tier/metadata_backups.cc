@@ -10,6 +10,7 @@
 #include "broker/tier/format/sealed_message.h"
 #include "common/base/buffer/buffer.h"
 #include "common/base/error/coroutine_macros.h"
+#include "common/base/error/error.h"
 #include "common/data/feature/release.h"
 #include "common/network/bucket/bucket.h"
 
@@ -61,7 +62,12 @@ Future<absl::StatusOr<std::optional<v1::MetadataBackup>>> LoadMetadataBackup(
   if (keys.empty()) co_return std::optional<v1::MetadataBackup>();
   CO_ASSIGN_OR_RETURN(const Buffer bytes, co_await client.Get(keys.back()));
   v1::MetadataBackup backup;
-  CO_RETURN_IF_ERROR(Unseal(bytes, keys.back(), backup));
+  if (const absl::Status read = Unseal(bytes, keys.back(), backup); !read.ok()) {
+    co_return MakeError(ErrorCodeOf(read),
+                        absl::StrCat(read.message(),
+                                     ". If you move this object out of the bucket, a restore uses "
+                                     "the previous backup of the metadata"));
+  }
   co_return std::optional(std::move(backup));
 }
 

@@ -77,6 +77,9 @@ class TierWriter {
   // Returns true if the methods below Prepare() may change the tier. Otherwise they return
   // NOT_READY.
   bool IsPrepared() const { return knows_bucket_ && !unconfirmed_; }
+  // Returns true if Prepare() must repeat a commit. That needs no bucket.
+  bool HasUnconfirmedCommit() const { return unconfirmed_.has_value(); }
+
   // Call this when there is work and IsPrepared() is false. It may change pointer():
   // - It repeats a commit whose result is not known.
   // - If the pointer comes from an earlier owner, it continues the newest root in the bucket.

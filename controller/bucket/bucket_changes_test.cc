@@ -1,14 +1,18 @@
 #include "controller/bucket/bucket_changes.h"
 
+#include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "common/base/error/error.h"
 #include "common/base/types/ids.h"
 #include "common/data/feature/release.h"
 #include "common/data/metadata/image.h"
 #include "common/data/metadata/partition_tier.h"
+#include "common/data/metadata/testing.h"
+#include "common/data/metadata/topic.h"
 #include "conclave/v1/bucket.pb.h"
 #include "conclave/v1/errors.pb.h"
 #include "conclave/v1/metadata_records.pb.h"
+#include "conclave/v1/tier_records.pb.h"
 #include "controller/core/base/change.h"
 #include "controller/core/base/replica_reports.h"
 #include "gtest/gtest.h"
@@ -63,6 +67,23 @@ TEST_F(BucketChangesTest, RefusesCommitsForAnotherBucket) {
   EXPECT_EQ(ErrorCodeOf(CommitTiers(image_, commits, {}).status()), v1::INVALID_UPDATE_VERSION);
   commits.set_bucket_id(7);
   EXPECT_EQ(CommitTiers(image_, commits, {})->response.results(0).code(), v1::FENCED_LEADER_EPOCH);
+}
+
+TEST_F(BucketChangesTest, RestoresATopicWithMorePartitionsThanOneRequestMayCreate) {
+  Apply({metadata_testing::BatchOf().Register(1).batch()});
+  Apply({metadata_testing::BatchOf().Fenced(1, 2, false).batch()});
+  request_.mutable_bucket()->set_owner(2);
+  v1::TopicBackup& topic = *request_.mutable_backup()->add_topics();
+  topic.mutable_topic()->set_name("t");
+  topic.mutable_topic()->set_topic_id(metadata_testing::TopicNumber(1).ToBytes());
+  topic.set_partitions(11'500);
+  topic.set_replication_factor(1);
+  const absl::StatusOr<Batches> batches = Report();
+  ASSERT_EQ(batches.status(), absl::OkStatus());
+  Apply(*batches);
+  const Topic& restored = *image_.FindTopic(metadata_testing::TopicNumber(1));
+  ASSERT_EQ(restored.partitions.size(), 11'500u);
+  EXPECT_EQ(restored.partitions[11'499].leader_epoch, restored.partitions[0].leader_epoch);
 }
 
 TEST_F(BucketChangesTest, AnInterruptedRestoreWritesNothingAndCanBeRepeated) {

@@ -11,6 +11,7 @@
 #include "common/data/metadata/acl.h"
 #include "common/data/metadata/acl_set.h"
 #include "common/data/metadata/history_mark.h"
+#include "common/data/metadata/topic.h"
 #include "common/data/metadata/topic_name.h"
 #include "common/data/tier/metadata_backup.h"
 #include "conclave/v1/admin.pb.h"
@@ -18,6 +19,8 @@
 #include "conclave/v1/security_records.pb.h"
 #include "controller/core/base/batch_builder.h"
 #include "controller/core/base/producer_ids.h"
+#include "controller/core/topics/creation_limits.h"
+#include "controller/core/topics/partition_creation.h"
 #include "controller/core/topics/topic_creation.h"
 
 namespace conclave::controller {
@@ -39,11 +42,22 @@ absl::StatusOr<int32_t> FirstLeaderEpoch(const v1::ReportBucketRequest& request)
   return (last / kRecoveryEpochStep + 2) * kRecoveryEpochStep + 1;
 }
 
+void SetLeaderEpochs(int32_t leader_epoch, Batches& batches) {
+  for (v1::MetadataBatch& batch : batches) {
+    for (v1::MetadataRecord& record : *batch.mutable_records()) {
+      if (record.has_partition()) record.mutable_partition()->set_leader_epoch(leader_epoch);
+    }
+  }
+}
+
 v1::NewTopic NewTopicFor(const MetadataImage& image, const v1::TopicBackup& backup) {
   v1::NewTopic topic;
   topic.set_name(backup.topic().name());
   topic.set_topic_id(backup.topic().topic_id());
-  topic.set_partitions(backup.partitions());
+  // A deleted topic cannot get further partitions.
+  topic.set_partitions(backup.topic().has_deleted_unix_ms()
+                           ? backup.partitions()
+                           : std::min(backup.partitions(), kMaxPartitionsPerRequest));
   topic.set_replication_factor(RestoredReplicationFactor(image, backup));
   for (const v1::ConfigRecord& config : backup.configs())
     (*topic.mutable_configs())[config.key()] = config.value();
@@ -79,6 +93,8 @@ absl::StatusOr<Batches> RestorePlan::Make(v1::BucketRecord bucket,
   RETURN_IF_ERROR(AddBucket(bucket));
   RETURN_IF_ERROR(AddSettingsAndUsers(backup, random));
   RETURN_IF_ERROR(AddAllTopics(backup, leader_epoch, random));
+  for (const v1::TopicBackup& topic : backup.topics())
+    RETURN_IF_ERROR(AddPartitions(topic, leader_epoch, random));
   BatchBuilder builder(now_.wall);
   for (const v1::TierRecord& tier : request.tiers()) {
     v1::MetadataRecord record;
@@ -148,6 +164,24 @@ absl::Status RestorePlan::AddAllTopics(const v1::MetadataBackup& backup, int32_t
   return group.empty() ? absl::OkStatus() : AddTopics(group, leader_epoch, random);
 }
 
+absl::Status RestorePlan::AddPartitions(const v1::TopicBackup& topic, int32_t leader_epoch,
+                                        Random& random) {
+  v1::CreatePartitionsRequest request;
+  request.set_topic(topic.topic().name());
+  for (;;) {
+    const Topic* created =
+        image_.FindTopic(TopicId::FromBytes(topic.topic().topic_id()).value_or(TopicId()));
+    if (created == nullptr)
+      return MakeError(v1::INVALID_REQUEST, "the backup of the metadata has an invalid topic");
+    const auto present = static_cast<int32_t>(created->partitions.size());
+    if (present >= topic.partitions()) return absl::OkStatus();
+    request.set_partitions(std::min(topic.partitions(), present + kPartitionsPerBatch));
+    ASSIGN_OR_RETURN(auto change, CreatePartitions(image_, reports_, request, random, now_));
+    SetLeaderEpochs(leader_epoch, change.batches);
+    RETURN_IF_ERROR(Add(std::move(change.batches)));
+  }
+}
+
 absl::Status RestorePlan::AddTopics(const std::vector<const v1::TopicBackup*>& topics,
                                     int32_t leader_epoch, Random& random) {
   v1::CreateTopicsRequest request;
@@ -162,10 +196,8 @@ absl::Status RestorePlan::AddTopics(const std::vector<const v1::TopicBackup*>& t
       return MakeError(ErrorCodeOf(created), absl::StrCat("cannot restore topic ", result.name(),
                                                           ": ", created.message()));
   }
+  SetLeaderEpochs(leader_epoch, change.batches);
   for (v1::MetadataBatch& batch : change.batches) {
-    for (v1::MetadataRecord& record : *batch.mutable_records()) {
-      if (record.has_partition()) record.mutable_partition()->set_leader_epoch(leader_epoch);
-    }
     if (!first.has_deleted_unix_ms()) continue;
     // The operator gets the whole time for an undelete again.
     v1::TopicRecord& deleted = *batch.add_records()->mutable_topic_change() = first;

@@ -41,6 +41,9 @@ class RestorePlan {
   absl::Status AddTopics(const std::vector<const v1::TopicBackup*>& topics, int32_t leader_epoch,
                          Random& random);
 
+  // Adds the partitions that one batch could not create.
+  absl::Status AddPartitions(const v1::TopicBackup& topic, int32_t leader_epoch, Random& random);
+
   MetadataImage image_;
   const ReplicaReports& reports_;
   const Now now_;

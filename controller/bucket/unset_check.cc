@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
@@ -18,33 +19,41 @@
 namespace conclave::controller {
 namespace {
 
-// Names the follower that has the most bytes more than its leader. Returns "" if there is none.
+PartitionId PartitionOfLog(const v1::LogDescription& log) {
+  return {TopicId::FromBytes(log.topic_id()).value_or(TopicId()), PartitionIndex(log.partition())};
+}
+
+// Names the replica that has the most bytes more than another one. Returns "" if there is none.
 std::string AdviceOnLongerLogs(const MetadataImage& image, const BrokerAnswers& brokers) {
-  std::map<PartitionId, std::map<BrokerId, uint64_t>> sizes;
+  std::map<PartitionId, std::set<std::pair<uint64_t, BrokerId>>> sizes;
   for (const auto& [broker, answer] : brokers) {
     if (!answer.ok()) continue;
     for (const v1::LogDescription& log : answer->logs())
-      sizes[{TopicId::FromBytes(log.topic_id()).value_or(TopicId()),
-             PartitionIndex(log.partition())}][broker] = log.size_bytes();
+      sizes[PartitionOfLog(log)].emplace(log.size_bytes(), broker);
   }
   uint64_t most = 0;
   std::string advice;
-  for (auto& [id, of_broker] : sizes) {
-    const Partition* partition = image.FindPartition(id);
-    if (partition == nullptr ||
-        !PartitionTier::Of(image, *image.FindTopic(id.topic), id.index).HasRecords())
-      continue;
-    const uint64_t of_leader = of_broker[partition->leader];
-    for (const auto& [broker, size] : of_broker) {
-      if (size <= of_leader + most) continue;
-      most = size - of_leader;
-      advice = absl::StrCat(
-          ". Each partition then keeps only what its leader has on its disk. Broker ",
-          broker.value(), " has ", most, " bytes more of ", image.FindTopic(id.topic)->name, "-",
-          id.index.value(), "; to keep such records, first make that broker the leader");
-    }
+  for (const auto& [id, replicas] : sizes) {
+    const uint64_t difference = replicas.rbegin()->first - replicas.begin()->first;
+    if (difference <= most || image.FindPartition(id) == nullptr) continue;
+    const Topic& topic = *image.FindTopic(id.topic);
+    if (!PartitionTier::Of(image, topic, id.index).HasRecords()) continue;
+    most = difference;
+    advice =
+        absl::StrCat(". Only records that all replicas have on their disks are then safe. Broker ",
+                     replicas.rbegin()->second.value(), " has ", most, " bytes more of ",
+                     topic.name, "-", id.index.value(),
+                     " than another one. To keep such records, first make that broker the only "
+                     "replica with 'conclave topic reassign', and add the others afterwards");
   }
   return advice;
+}
+
+std::string RemedyFor(const Topic& topic, const PartitionTier& tier) {
+  if (topic.deletion)
+    return "It is deleted; remove it for good with 'conclave topic delete --purge'";
+  return tier.HasRecords() ? "Wait until 'conclave bucket status' shows no tiered or draining topic"
+                           : "Wait until all its partitions are served";
 }
 
 }  // namespace
@@ -54,8 +63,7 @@ absl::Status CheckUnsetLosesNothing(const MetadataImage& image, const BrokerAnsw
   for (const auto& [broker, answer] : brokers) {
     for (int i = 0; answer.ok() && i < answer->logs_size(); ++i) {
       const v1::LogDescription& log = answer->logs(i);
-      const PartitionId id{TopicId::FromBytes(log.topic_id()).value_or(TopicId()),
-                           PartitionIndex(log.partition())};
+      const PartitionId id = PartitionOfLog(log);
       const Partition* partition = image.FindPartition(id);
       if (log.leader() && partition != nullptr && partition->leader == broker) served.insert(id);
     }
@@ -71,11 +79,9 @@ absl::Status CheckUnsetLosesNothing(const MetadataImage& image, const BrokerAnsw
     if (!tier.HasRecords() && !may_be_loading) return;
     result = MakeError(
         v1::POLICY_VIOLATION,
-        absl::StrCat(
-            "topic ", topic.name, " has records that may be only in the bucket. Wait until ",
-            tier.HasRecords() ? "'conclave bucket status' shows no tiered or draining topic"
-                              : "all its partitions are served",
-            ", or accept their loss with --allow-deletion", AdviceOnLongerLogs(image, brokers)));
+        absl::StrCat("topic ", topic.name, " has records that may be only in the bucket. ",
+                     RemedyFor(topic, tier), ", or accept their loss with --allow-deletion",
+                     AdviceOnLongerLogs(image, brokers)));
   });
   return result;
 }

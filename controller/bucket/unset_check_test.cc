@@ -15,6 +15,8 @@
 namespace conclave::controller {
 namespace {
 
+using namespace metadata_testing;
+
 class UnsetCheckTest : public ::testing::Test {
  protected:
   UnsetCheckTest() {
@@ -74,7 +76,7 @@ TEST_F(UnsetCheckTest, ABackupIsNeededUntilItsPartitionIsServed) {
   EXPECT_THAT(WhyRefused(), ::testing::HasSubstr("all its partitions are served"));
 }
 
-TEST_F(UnsetCheckTest, NamesAFollowerThatHasMoreRecordsThanItsLeader) {
+TEST_F(UnsetCheckTest, NamesAReplicaThatHasMoreRecordsThanAnother) {
   EXPECT_THAT(WhyRefused(), ::testing::EndsWith("--allow-deletion"));
   LogOn(1).set_size_bytes(30);
   EXPECT_THAT(WhyRefused(), ::testing::HasSubstr("Broker 2 has 70 bytes more"));

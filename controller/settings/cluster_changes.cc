@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "absl/status/status.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
@@ -54,9 +55,9 @@ absl::Status CheckTarget(const MetadataImage& image, const v1::AlterConfigsReque
                    "no broker with this id is registered; 'conclave broker list' shows the ids");
 }
 
-void PlanForDefaults(const MetadataImage& image, const ConfigMap& defaults, LeadershipPlan& plan,
-                     v1::AlterConfigsResponse& response) {
-  if (defaults == TopicDefaultsOf(image.ClusterConfigs())) return;
+absl::Status PlanForDefaults(const MetadataImage& image, const ConfigMap& defaults,
+                             LeadershipPlan& plan, v1::AlterConfigsResponse& response) {
+  if (defaults == TopicDefaultsOf(image.ClusterConfigs())) return absl::OkStatus();
   // This caches the result of each comparison, because that is slow and most topics have the same
   // settings.
   std::map<ConfigMap, std::string> effects;
@@ -65,6 +66,7 @@ void PlanForDefaults(const MetadataImage& image, const ConfigMap& defaults, Lead
     if (IsInternalTopicName(topic->name)) continue;
     const ConfigMap after = WithDefaults(topic->own_configs, defaults);
     if (after == topic->configs) continue;
+    RETURN_IF_ERROR(CheckMayCompact(image, *topic, after));
     PlanForSettings(*topic, after, plan);
     const auto [effect, is_new] = effects.try_emplace(topic->own_configs);
     if (is_new) effect->second = DescribeAddedDeletion(topic->configs, after);
@@ -75,6 +77,7 @@ void PlanForDefaults(const MetadataImage& image, const ConfigMap& defaults, Lead
     deletion.set_topic(name);
     deletion.set_effect(*effect);
   }
+  return absl::OkStatus();
 }
 
 // The controller does not know the files of the brokers. It assumes that they have the default.
@@ -139,7 +142,8 @@ absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterBrokerConfigs(
 
   Change<v1::AlterConfigsResponse> change;
   LeadershipPlan plan(image, reports);
-  if (name.empty()) PlanForDefaults(image, TopicDefaultsOf(after), plan, change.response);
+  if (name.empty())
+    RETURN_IF_ERROR(PlanForDefaults(image, TopicDefaultsOf(after), plan, change.response));
   const ConfigMap inherited = name.empty() ? ConfigMap() : image.ClusterConfigs();
   AddDeletedOffsets(image, WithDefaults(before, inherited), WithDefaults(after, inherited),
                     change.response);

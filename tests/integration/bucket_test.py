@@ -76,6 +76,7 @@ class BucketTest(unittest.TestCase):
         self.assertEqual({it["name"]: it["use"] for it in cluster.json("bucket", "status")["topics"]}["t"], "draining")
         self.assertIn("only in the bucket", cluster.cli("bucket", "unset").stderr)
         self.assertIn("cannot be compacted", cluster.cli("topic", "alter", "t", "--set", "cleanup.policy=compact").stderr)
+        self.assertIn("cannot be compacted", cluster.cli("config", "set", "log.cleanup.policy=compact", "--allow-deletion").stderr)
 
     def test_deleted_records_and_topics_free_their_objects(self):
         cluster = self.start()
@@ -175,6 +176,18 @@ class BucketTest(unittest.TestCase):
         new.must("bucket", "verify")
         new.close()
         self.assertEqual(self.read(self.start(restore=("--restore", "--yes")), "t"), values(0, 150))
+
+    def test_a_repeated_restore_lowers_the_offsets_of_an_undeleted_topic(self):
+        old = self.fill_for_restore()
+        old.must("topic", "delete", "plain")
+        old.must("bucket", "flush")
+        new = self.start(restore=("--restore", "--yes"))
+        new.must("topic", "undelete", "plain")
+        self.produce(new, "plain", 0, 15)
+        self.produce(new, "t", 100, 105)
+        self.assertEqual(new.must("consume", "t", "--group", "g", "--exit-at-end").split(), values(100, 105))
+        self.assertIn("end: g on plain-0 from 10 to 0\n", new.must("bucket", "restore", self.url, "--yes"))
+        self.assertEqual(new.must("consume", "plain", "--group", "g", "--exit-at-end").split(), values(0, 15))
 
     def test_a_rehearsal_changes_nothing(self):
         self.fill_for_restore().close()

@@ -42,8 +42,10 @@ Future<absl::Status> SearchPartitions(bucket::BucketClient& client,
       queue.clear();
       co_return MakeError(
           ErrorCodeOf(searched.status()),
-          absl::StrCat("cannot restore ", partition.topic->name(), "-", partition.id.index.value(),
-                       ": ", searched.status().message()));
+          absl::StrCat(
+              "cannot restore ", partition.topic->name(), "-", partition.id.index.value(), ": ",
+              searched.status().message(),
+              ". If an object is damaged for good, see \"Damaged objects\" in docs/bucket.md"));
     }
     if (!*searched) continue;
     const tier::FoundRoot& found = **searched;

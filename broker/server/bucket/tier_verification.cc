@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "broker/tier/manifest.h"
+#include "broker/tier/metadata_backups.h"
 #include "broker/tier/tier_reader.h"
 #include "common/base/bytes/utf8.h"
 #include "common/base/clock/clock.h"
@@ -55,6 +56,11 @@ Future<absl::StatusOr<v1::VerifyBucketResponse>> VerifyTiers(MetadataImage image
     if (id >= first) partitions.push_back(id);
   });
   v1::VerifyBucketResponse response;
+  if (!request.has_position()) {
+    const auto backup = co_await tier::LoadMetadataBackup((*session)->reads());
+    if (!backup.ok())
+      response.add_problems(ToValidUtf8(absl::StrCat("the metadata: ", backup.status().message())));
+  }
   for (const PartitionId& id : partitions) {
     const tier::Manifest manifest((*session)->read_cache(), id, image.bucket().PointerOf(id));
     const std::string name = absl::StrCat(image.FindTopic(id.topic)->name, "-", id.index.value());

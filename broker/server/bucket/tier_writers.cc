@@ -51,6 +51,16 @@ Future<absl::StatusOr<int64_t>> TierWriters::Change(PartitionId id, TierAuthorit
   co_return entry->writer.pointer().generation();
 }
 
+Future<absl::StatusOr<int64_t>> TierWriters::Confirm(PartitionId id, TierAuthority authority) {
+  if (IsCurrent(id, authority)) {
+    const std::shared_ptr<Entry> entry = EntryOf(id, authority);
+    if (!entry->is_busy && !entry->writer.HasUnconfirmedCommit())
+      co_return entry->writer.pointer().generation();
+  }
+  // No tier has this generation, so the writer is only prepared.
+  co_return co_await Change(id, authority, /*generation=*/-1, nullptr);
+}
+
 Future<absl::Status> TierWriters::Run(Entry& entry, int64_t generation, Work& work) {
   if (checked_owner_ != entry.authority.owner) {
     CO_RETURN_IF_ERROR(co_await bucket::CheckOwner(session_.uploads(), OwnerIn(image_)));

@@ -45,6 +45,9 @@ class TierWriters {
   // FENCED_LEADER_EPOCH if `authority` has ended.
   Future<absl::StatusOr<int64_t>> Change(PartitionId id, TierAuthority authority,
                                          int64_t generation, Work work);
+  // Finds out the result of a commit whose answer was lost, and returns the committed generation.
+  // It does not use the bucket.
+  Future<absl::StatusOr<int64_t>> Confirm(PartitionId id, TierAuthority authority);
   // See Sweep::SweepPartition().
   Future<absl::Status> SweepPartition(PartitionId id, v1::TierPointer pointer,
                                       tier::Sweep::Scope scope);

@@ -15,6 +15,7 @@
 #include "common/data/metadata/image.h"
 #include "common/data/metadata/topic_name.h"
 #include "common/network/rpc/admin_methods.h"
+#include "conclave/v1/errors.pb.h"
 
 namespace conclave::broker {
 namespace {
@@ -153,6 +154,13 @@ class DeleteRecordsService::Request : public std::enable_shared_from_this<Reques
         replica, asked.has_leader_epoch() ? std::optional(asked.leader_epoch()) : std::nullopt);
     if (good.ok()) good = CheckTopic(service_.replicas_.image(), replica);
     if (!good.ok()) return good;
+    if (service_.may_gain_records_(replica.id())) {
+      return MakeError(
+          v1::NOT_READY,
+          absl::StrCat(
+              replica.name(),
+              ": an upload to the bucket has not ended yet. Nothing was deleted; try again"));
+    }
     ASSIGN_OR_RETURN(const auto before, TargetOf(replica, asked.before_offset()));
     ++waiting_;
     Wait& wait = waits_[static_cast<size_t>(index)];

@@ -1,13 +1,16 @@
 #ifndef CONCLAVE_BROKER_SERVER_SERVICES_DELETE_RECORDS_SERVICE_H_
 #define CONCLAVE_BROKER_SERVER_SERVICES_DELETE_RECORDS_SERVICE_H_
 
+#include <functional>
 #include <memory>
+#include <utility>
 
 #include "absl/status/statusor.h"
 #include "broker/partition/replica/replica.h"
 #include "broker/partition/replica_set.h"
 #include "common/base/executor/executor.h"
 #include "common/base/types/ids.h"
+#include "common/data/metadata/partition.h"
 #include "common/network/rpc/server.h"
 #include "conclave/v1/admin.pb.h"
 
@@ -19,8 +22,11 @@ namespace conclave::broker {
 // Not thread-safe; use it on the shard's executor. All references must outlive it.
 class DeleteRecordsService {
  public:
-  DeleteRecordsService(ReplicaSet& replicas, Executor& executor)
-      : replicas_(replicas), executor_(executor) {}
+  // See LedTier::MayGainRecords().
+  using MayGainRecords = std::function<bool(const PartitionId&)>;
+
+  DeleteRecordsService(ReplicaSet& replicas, Executor& executor, MayGainRecords may_gain_records)
+      : replicas_(replicas), executor_(executor), may_gain_records_(std::move(may_gain_records)) {}
 
   void AddMethods(MethodTable& table);
 
@@ -29,6 +35,7 @@ class DeleteRecordsService {
 
   ReplicaSet& replicas_;
   Executor& executor_;
+  const MayGainRecords may_gain_records_;
 };
 
 }  // namespace conclave::broker

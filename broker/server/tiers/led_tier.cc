@@ -57,7 +57,8 @@ void LedTier::NoteFlush(const Replica& replica) {
   // Otherwise more records may be committed than this replica knows.
   if (flushes == flushes_ || !replica.leader()->IsHighWatermarkCurrent()) return;
   flushes_ = flushes;
-  flush_end_ = replica.last_stable_offset();
+  // Records of other producers may follow an open transaction, so a flush waits for its end.
+  flush_end_ = replica.high_watermark();
 }
 
 bool LedTier::IsUploadDue(const Replica& replica, uint64_t waiting_bytes) const {
@@ -88,6 +89,12 @@ std::optional<bool> LedTier::HasCommitted(ProducerId producer) const {
   return cut_commits_.contains(producer);
 }
 
+bool LedTier::MayGainRecords() const {
+  const PartitionTier& tier = elected_.Find()->tier();
+  return tier.mode == TierMode::kNone && !tier.HasRecords() &&
+         (may_commit_ || tier.pointer.generation() < committed_generation_);
+}
+
 std::optional<size_t> LedTier::Check() {
   const Replica& replica = *elected_.Find();
   const PartitionTier& tier = replica.tier();
@@ -108,6 +115,7 @@ std::optional<size_t> LedTier::Check() {
   const Offset uploaded = tier.mode == TierMode::kNone ? replica.reader().end() : UploadedFor(tier);
   lag_.Observe(uploaded, replica.last_stable_offset(), config_.upload_interval, Now());
   if (!is_free) return std::nullopt;
+  if (MayGainRecords()) return 0;
 
   facts_ = FactsOf(replica);
   // The settings of an unconfirmed leader may be outdated, and nobody can correct those of a
@@ -148,8 +156,13 @@ Future<absl::Status> LedTier::Change(size_t bytes) {
   const int64_t generation = replica.tier().pointer.generation();
   const TierStep::Kind kind = step_.kind;
   TierChanges changes(elected_, replica.tier().pointer, bytes);
-  auto running = is_outdated ? changes.Adopt() : changes.Run(step_, facts_);
+  const bool confirms = MayGainRecords();
+  may_commit_ = true;
+  auto running = is_outdated ? changes.Adopt()
+                 : confirms  ? changes.Confirm()
+                             : changes.Run(step_, facts_);
   const TierChanges::Result result = co_await running;
+  may_commit_ = !result.ok();
   prefers_upload_ = kind != TierStep::Kind::kUpload;
   if (!result.ok() || kind == TierStep::Kind::kReplaceBackup || kind == TierStep::Kind::kDropBackup)
     sweeps_.ExpectOrphans(generation);

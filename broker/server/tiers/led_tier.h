@@ -56,6 +56,9 @@ class LedTier {
   bool StartSweep();
 
   void AddTo(v1::UploadReport& report) const;
+  // Returns true if the topic is not tiered any more, but its first upload may still be committed.
+  // That would bring back records that are deleted only on the disks meanwhile.
+  bool MayGainRecords() const;
   // Returns whether a transaction has committed that is open in the log, and begins below the end
   // of the tier. Returns nullopt until the leader has read that from the bucket.
   std::optional<bool> HasCommitted(ProducerId producer) const;
@@ -86,6 +89,8 @@ class LedTier {
   Offset flush_end_;
   // No change is planned before the metadata has this generation.
   int64_t committed_generation_ = 0;
+  // True from the start of a change until its result is known.
+  bool may_commit_ = false;
   // The result of ReadCutCommits(), and the end of the tier to which it belongs.
   std::set<ProducerId> cut_commits_;
   std::optional<Offset> cut_at_;

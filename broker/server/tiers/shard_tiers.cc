@@ -99,6 +99,11 @@ void ShardTiers::StartWork() {
   }
 }
 
+bool ShardTiers::MayGainRecords(const PartitionId& id) const {
+  const auto found = tiers_.find(id);
+  return found != tiers_.end() && found->second.IsCurrent() && found->second.MayGainRecords();
+}
+
 std::optional<bool> ShardTiers::HasCommitted(const PartitionId& id, ProducerId producer) const {
   const auto found = tiers_.find(id);
   if (found == tiers_.end() || !found->second.IsCurrent()) return std::nullopt;

@@ -47,7 +47,8 @@ class ShardTiers {
   void OnMetadata(const MetadataDelta* delta);
 
   v1::UploadReport Report() const;
-  // See LedTier::HasCommitted().
+  // These two ask the LedTier of a partition.
+  bool MayGainRecords(const PartitionId& id) const;
   std::optional<bool> HasCommitted(const PartitionId& id, ProducerId producer) const;
 
  private:

@@ -40,6 +40,14 @@ Future<TierChanges::Result> TierChanges::Adopt() {
   return Change([](tier::TierWriter&) { return Immediately(absl::OkStatus()); });
 }
 
+Future<TierChanges::Result> TierChanges::Confirm() {
+  return leader_.bucket.Call<Result>(
+      leader_.executor, leader_.bucket_id, BucketService::Kind::kChange,
+      [id = leader_.id, authority = leader_.authority](BucketService::Opened& opened) {
+        return opened.writers.Confirm(id, authority);
+      });
+}
+
 Future<TierChanges::Result> TierChanges::Run(TierStep step, LogFacts log) {
   using enum TierStep::Kind;
   if (step.kind == kUpload) return Upload(log.stable);

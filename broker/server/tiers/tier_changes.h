@@ -33,6 +33,8 @@ class TierChanges {
 
   // Continues the newest tier in the bucket; see PartitionTier::is_outdated.
   Future<Result> Adopt();
+  // See TierWriters::Confirm().
+  Future<Result> Confirm();
   // `log` is the state of the log for which the step was planned.
   Future<Result> Run(TierStep step, LogFacts log);
 

@@ -1,11 +1,14 @@
 #include "controller/core/base/config_changes.h"
 
 #include <algorithm>
+#include <cstdint>
 
 #include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/base/types/ids.h"
 #include "common/data/config/topic_config.h"
+#include "common/data/metadata/partition_tier.h"
 #include "conclave/v1/errors.pb.h"
 
 namespace conclave::controller {
@@ -17,6 +20,21 @@ absl::Status CheckSettingLevel(const SettingDefinition& definition, FeatureLevel
       absl::StrCat("setting ", definition.key, " while the cluster runs needs feature level ",
                    definition.level, ", but the cluster has level ", level,
                    ". Upgrade all nodes, and run 'conclave cluster upgrade'"));
+}
+
+absl::Status CheckMayCompact(const MetadataImage& image, const Topic& topic,
+                             const ConfigMap& after) {
+  if (!image.bucket().HasTier(topic.id) || IsCompacted(topic.configs) || !IsCompacted(after))
+    return absl::OkStatus();
+  for (int32_t i = 0; i < static_cast<int32_t>(topic.partitions.size()); ++i) {
+    if (!PartitionTier::Of(image, topic, PartitionIndex(i)).HasRecords()) continue;
+    return MakeError(
+        v1::INVALID_CONFIG,
+        absl::StrCat("topic ", topic.name,
+                     " cannot be compacted, because it has records in the bucket. Set "
+                     "remote.storage.enable=false, and wait until these have expired"));
+  }
+  return absl::OkStatus();
 }
 
 absl::Status CheckHasBucketFor(const MetadataImage& image, const ConfigMap& before,

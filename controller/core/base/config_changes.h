@@ -21,6 +21,11 @@ absl::Status CheckSettingLevel(const SettingDefinition& definition, FeatureLevel
 absl::Status CheckHasBucketFor(const MetadataImage& image, const ConfigMap& before,
                                const ConfigMap& after);
 
+// Returns INVALID_CONFIG if the settings `after` would compact a topic that has records in the
+// bucket.
+absl::Status CheckMayCompact(const MetadataImage& image, const Topic& topic,
+                             const ConfigMap& after);
+
 // Returns the stored settings of a resource after the request, with values in their canonical form.
 // Returns INVALID_CONFIG for a key or a value that `schema` does not accept, and
 // UNSUPPORTED_VERSION for a setting that needs a higher feature level than `level`.

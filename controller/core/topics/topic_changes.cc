@@ -13,7 +13,6 @@
 #include "common/data/config/topic_config.h"
 #include "common/data/config/topic_defaults.h"
 #include "common/data/metadata/offsets_topic.h"
-#include "common/data/metadata/partition_tier.h"
 #include "common/data/metadata/topic.h"
 #include "conclave/v1/errors.pb.h"
 #include "controller/core/base/batch_builder.h"
@@ -45,20 +44,6 @@ bool MinimumChanges(const Topic& topic, const ConfigMap& after) {
                        return EffectiveMinInsyncReplicas(after, replicas) !=
                               EffectiveMinInsyncReplicas(topic.configs, replicas);
                      });
-}
-
-absl::Status CheckMayCompact(const MetadataImage& image, const Topic& topic,
-                             const ConfigMap& after) {
-  if (IsCompacted(topic.configs) || !IsCompacted(after)) return absl::OkStatus();
-  for (int32_t i = 0; i < static_cast<int32_t>(topic.partitions.size()); ++i) {
-    if (!PartitionTier::Of(image, topic, PartitionIndex(i)).HasRecords()) continue;
-    return MakeError(
-        v1::INVALID_CONFIG,
-        absl::StrCat("topic ", topic.name,
-                     " cannot be compacted, because it has records in the bucket. Set "
-                     "remote.storage.enable=false, and wait until these have expired"));
-  }
-  return absl::OkStatus();
 }
 
 }  // namespace

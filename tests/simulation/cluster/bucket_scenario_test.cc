@@ -149,6 +149,27 @@ TEST_P(BucketScenario, ADiskThatFillsUpGivesUpUploadedRecords) {
   ExpectConsumerReadsEverything();
 }
 
+TEST_P(BucketScenario, ALateFirstUploadBringsNoDeletedRecordsBack) {
+  plane().bucket().SetFaults({.longest_delay = Duration::Seconds(3)});
+  SendSome();
+  cluster_.RunFor(Duration::Seconds(4));
+  ASSERT_EQ(
+      cluster_.Alter("t", {{"remote.storage.enable", "false"}, {"retention.bytes", "1000000"}}),
+      "");
+  cluster_.RunFor(Duration::Milliseconds(200));
+  bool is_deleted = false;
+  cluster_.DeleteRecords("t", 0, Offset(2), [&](const absl::Status& status, const auto&) {
+    is_deleted = status.ok();
+  });
+  const auto has_come_back = [&] {
+    return is_deleted &&
+           plane().FindReplica(cluster_.LeaderOf("t", 0), cluster_.IdOf("t", 0))->reader().start() <
+               Offset(2);
+  };
+  EXPECT_FALSE(cluster_.RunUntil(Duration::Seconds(60), has_come_back));
+  EXPECT_TRUE(is_deleted);
+}
+
 TEST_P(BucketScenario, AReplacedDiskStartsAtTheEndOfTheTierAndCanLead) {
   for (int i = 0; i < 5; ++i) SendSome();
   ASSERT_TRUE(cluster_.RunUntil(kTimeout, [this] { return IsOnlyInBucket(); }))

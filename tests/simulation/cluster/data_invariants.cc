@@ -6,6 +6,7 @@
 #include "common/base/error/error.h"
 #include "common/data/metadata/offsets_topic.h"
 #include "common/data/metadata/partition_tier.h"
+#include "common/data/metadata/topic.h"
 #include "common/data/record/batch_check.h"
 
 namespace conclave::cluster_sim {
@@ -145,9 +146,10 @@ std::string DataInvariants::CheckLogStart(int node, const broker::Replica& repli
   const Offset deleted = std::max(tier.start(), is_uploaded ? Offset(0) : start);
   Offset& deleted_below = deleted_below_[replica.id()];
   deleted_below = std::max(deleted_below, deleted);
-  if (deleted == Offset(0) || replica.config().retention_bytes ||
-      !plane_.ImageOf(node).bucket().is_set())
-    return "";
+  if (deleted == Offset(0) || !plane_.ImageOf(node).bucket().is_set()) return "";
+  // A replica that has just been opened does not have its settings yet.
+  const Topic* topic = plane_.ImageOf(node).FindTopic(replica.id().topic);
+  if (topic == nullptr || topic->own_configs.contains("retention.bytes")) return "";
   return "records below " + ToString(deleted) +
          " are deleted before their upload; the tier ends at " + ToString(uploaded);
 }

@@ -50,11 +50,12 @@ absl::Status CheckFlushed(AdminSession& session) {
   ASSIGN_OR_RETURN(const auto status,
                    session.Call(&client::AdminClient::GetBucket, v1::GetBucketRequest()));
   if (status.has_bucket() && status.unflushed() == 0) return absl::OkStatus();
-  return MakeError(
-      v1::NOT_READY,
-      absl::StrCat(status.unflushed(),
-                   " uploads of partitions or of the metadata have not finished",
-                   status.findings().empty() ? "" : ". " + status.findings(0).cause()));
+  return MakeError(v1::NOT_READY,
+                   absl::StrCat(status.unflushed(),
+                                " uploads of partitions or of the metadata have not finished",
+                                status.findings().empty()
+                                    ? ". Records wait until all transactions before them have ended"
+                                    : ". " + status.findings(0).cause()));
 }
 
 int FlushBucket(const Globals& globals) {
@@ -173,8 +174,8 @@ void AddBucketCommands(Command& app, const Globals& globals, Run& run) {
   add("unset", "Stop using the bucket. Its objects stay, but this cluster cannot use them again",
       [&globals, allow_deletion] { return UnsetBucket(globals, *allow_deletion); })
       ->AddFlag("--allow-deletion", *allow_deletion,
-                "Continue even if some records are only in the bucket. Each partition then keeps "
-                "only what its leader has on its disk");
+                "Continue even if some records are only in the bucket. Records that one replica "
+                "lacks on its disk may then be deleted on the others, too");
 }
 
 }  // namespace conclave::tools

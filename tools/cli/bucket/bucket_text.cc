@@ -73,6 +73,15 @@ std::string ListLine(const std::string& heading, std::vector<std::string> names)
   return absl::StrCat(heading, ": ", Printable(absl::StrJoin(names, ", ")), "\n");
 }
 
+std::string LoweredLine(const std::vector<LoweredOffset>& lowered) {
+  std::vector<std::string> groups;
+  for (const LoweredOffset& offset : lowered) {
+    groups.push_back(absl::StrCat(offset.group, " on ", offset.topic, "-", offset.partition,
+                                  " from ", offset.from, " to ", offset.to));
+  }
+  return ListLine("Committed offsets that were lowered to the restored end", groups);
+}
+
 std::string FindingsText(const v1::GetBucketResponse& status) {
   std::string text;
   for (const v1::HealthFinding& finding : status.findings()) {
@@ -138,7 +147,7 @@ Json BucketStatusJson(const v1::GetBucketResponse& status) {
 
 std::string RestoreText(const v1::SetBucketResponse& restored,
                         const std::vector<LoweredOffset>& lowered, bool is_rehearsal) {
-  std::vector<std::string> filled, empty, deleted, fewer, cut, groups;
+  std::vector<std::string> filled, empty, deleted, fewer, cut;
   for (const v1::RestoredTopic& topic : restored.topics()) {
     int64_t offsets = 0;
     for (int i = 0; i < topic.partitions_size(); ++i) {
@@ -155,18 +164,15 @@ std::string RestoreText(const v1::SetBucketResponse& restored,
         .push_back(offsets > 0 ? absl::StrCat(topic.name(), " (", offsets, " offsets)")
                                : topic.name());
   }
-  for (const LoweredOffset& offset : lowered) {
-    groups.push_back(absl::StrCat(offset.group, " on ", offset.topic, "-", offset.partition,
-                                  " from ", offset.from, " to ", offset.to));
-  }
   return absl::StrCat(
       "The cluster ", IdText(restored.source_cluster_id()), " is restored. Its metadata is from ",
       IsoTimeText(restored.backup_unix_ms()), ".\n", ListLine("Topics with records", filled),
       ListLine("Topics without records in the bucket", empty),
-      ListLine("Deleted topics that can be undeleted", deleted),
+      ListLine("Deleted topics (after an undelete, repeat this command before clients use them)",
+               deleted),
       ListLine("Topics with fewer replicas than before", fewer),
       ListLine("Partitions that may lack the last records of a committed transaction", cut),
-      ListLine("Committed offsets that were lowered to the restored end", groups),
+      LoweredLine(lowered),
       ListLine("Users that keep their passwords of this cluster",
                {restored.kept_users().begin(), restored.kept_users().end()}),
       "Records that the old cluster had not uploaded are missing. Each partition ends at its own "
@@ -176,6 +182,10 @@ std::string RestoreText(const v1::SetBucketResponse& restored,
                      "once the owner of the bucket has deleted what they need.\n"
                    : "This cluster owns the bucket now. The old cluster stops its uploads and "
                      "deletions by itself, so its credentials need not be revoked.\n");
+}
+
+std::string RepeatedRestoreText(const std::vector<LoweredOffset>& lowered) {
+  return "The cluster has been restored from this bucket already.\n" + LoweredLine(lowered);
 }
 
 Json RestoreJson(const v1::SetBucketResponse& restored, const std::vector<LoweredOffset>& lowered) {

@@ -17,6 +17,7 @@ Json BucketStatusJson(const v1::GetBucketResponse& status);
 // Describes what a restore has brought back, what is missing, and what may not be consistent.
 std::string RestoreText(const v1::SetBucketResponse& restored,
                         const std::vector<LoweredOffset>& lowered, bool is_rehearsal);
+std::string RepeatedRestoreText(const std::vector<LoweredOffset>& lowered);
 Json RestoreJson(const v1::SetBucketResponse& restored, const std::vector<LoweredOffset>& lowered);
 
 }  // namespace conclave::tools

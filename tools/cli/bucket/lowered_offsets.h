@@ -20,8 +20,11 @@ struct LoweredOffset {
   int64_t to = 0;
 };
 
+// Leaves out commits with a leader epoch of `first_new_epoch` or more, because they are for new
+// records.
 std::vector<LoweredOffset> FindOffsetsToLower(const v1::GroupDescription& group,
-                                              const v1::SetBucketResponse& restored);
+                                              const v1::SetBucketResponse& restored,
+                                              int32_t first_new_epoch);
 
 }  // namespace conclave::tools
 

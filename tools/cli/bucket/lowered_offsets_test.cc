@@ -21,10 +21,12 @@ TEST(LoweredOffsetsTest, FindsOnlyOffsetsBeyondTheRestoredEnd) {
     committed.set_partition(partition);
     committed.set_offset(10 + partition);
   }
-  const std::vector<LoweredOffset> lowered = FindOffsetsToLower(group, restored);
+  const std::vector<LoweredOffset> lowered = FindOffsetsToLower(group, restored, 5);
   ASSERT_EQ(lowered.size(), 1u);
   EXPECT_EQ(lowered[0].partition, 1);
   EXPECT_EQ(lowered[0].to, 10);
+  group.mutable_offsets(1)->set_leader_epoch(5);
+  EXPECT_TRUE(FindOffsetsToLower(group, restored, 5).empty());
 }
 
 }  // namespace

@@ -19,7 +19,10 @@ absl::Status RepeatUntilOk(Duration timeout, const std::function<absl::Status()>
   const MonotonicTime deadline = clock.Now() + timeout;
   for (MonotonicTime next_line = clock.Now() + kProgressInterval;;) {
     const absl::Status result = check();
-    if (result.ok()) return result;
+    const v1::ErrorCode code = ErrorCodeOf(result);
+    if (result.ok() || code == v1::TOPIC_AUTHORIZATION_FAILED ||
+        code == v1::GROUP_AUTHORIZATION_FAILED || code == v1::CLUSTER_AUTHORIZATION_FAILED)
+      return result;
     if (clock.Now() >= deadline)
       return MakeError(v1::REQUEST_TIMED_OUT,
                        absl::StrCat("the time limit has passed: ", result.message()));

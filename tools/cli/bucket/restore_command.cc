@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <iostream>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -12,6 +13,8 @@
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/types/time.h"
+#include "common/data/metadata/history_mark.h"
+#include "common/data/metadata/topic_name.h"
 #include "conclave/v1/admin.pb.h"
 #include "conclave/v1/bucket.pb.h"
 #include "conclave/v1/errors.pb.h"
@@ -24,6 +27,7 @@
 #include "tools/cli/bucket/commands.h"
 #include "tools/cli/bucket/lowered_offsets.h"
 #include "tools/cli/bucket/repeated_check.h"
+#include "tools/cli/bucket/restored_ends.h"
 #include "tools/cli/session/admin_session.h"
 #include "tools/cli/session/cluster_access.h"
 
@@ -65,11 +69,11 @@ absl::Status CheckLoaded(AdminSession& session) {
 }
 
 absl::Status LowerOffsetsOf(AdminSession& session, const std::string& name,
-                            const v1::SetBucketResponse& restored,
+                            const v1::SetBucketResponse& restored, int32_t first_new_epoch,
                             std::vector<LoweredOffset>& done) {
   ASSIGN_OR_RETURN(const v1::GroupDescription group, session.DescribeGroup(name));
   RETURN_IF_ERROR(StatusFromError(group.error()));
-  const std::vector<LoweredOffset> lowered = FindOffsetsToLower(group, restored);
+  const std::vector<LoweredOffset> lowered = FindOffsetsToLower(group, restored, first_new_epoch);
   if (lowered.empty()) return absl::OkStatus();
   if (!group.members().empty()) {
     return MakeError(
@@ -93,14 +97,64 @@ absl::Status LowerOffsetsOf(AdminSession& session, const std::string& name,
   return absl::OkStatus();
 }
 
-absl::Status LowerOffsets(AdminSession& session, const v1::SetBucketResponse& restored,
+// Groups show only the offsets of topics that the user may describe.
+absl::Status CheckSeesAll(const v1::SetBucketResponse& restored,
+                          const v1::DescribeTopicsResponse& topics) {
+  std::set<std::string> visible;
+  for (const auto& topic : topics.topics()) visible.insert(topic.name());
+  for (const v1::RestoredTopic& topic : restored.topics()) {
+    if (topic.is_deleted() || IsInternalTopicName(topic.name()) || visible.contains(topic.name()))
+      continue;
+    return MakeError(
+        v1::TOPIC_AUTHORIZATION_FAILED,
+        absl::StrCat(
+            "topic ", topic.name(),
+            " is restored, but this user may not describe it; use an administrator's login"));
+  }
+  return absl::OkStatus();
+}
+
+// `restored` is nullptr if an earlier command has begun the restore.
+absl::Status LowerOffsets(AdminSession& session, const v1::SetBucketResponse* restored,
                           std::vector<LoweredOffset>& done) {
+  ASSIGN_OR_RETURN(const auto topics,
+                   session.Call(&client::AdminClient::DescribeTopics, v1::DescribeTopicsRequest()));
+  ASSIGN_OR_RETURN(const v1::SetBucketResponse ends,
+                   restored != nullptr ? *restored : FindRestoredEnds(session, topics));
+  RETURN_IF_ERROR(CheckSeesAll(ends, topics));
+  int32_t newest_epoch = 0;
+  for (const auto& topic : topics.topics()) {
+    for (const v1::PartitionDescription& partition : topic.partitions())
+      newest_epoch = std::max(newest_epoch, partition.leader_epoch());
+  }
   ASSIGN_OR_RETURN(const auto groups, session.ListGroups({}));
   if (!groups.failures.empty()) return groups.failures.begin()->second;
   absl::Status result;
   for (const v1::GroupListing& group : groups.response.groups())
-    result.Update(LowerOffsetsOf(session, group.group(), restored, done));
+    result.Update(LowerOffsetsOf(session, group.group(), ends,
+                                 newest_epoch / kRecoveryEpochStep * kRecoveryEpochStep, done));
   return result;
+}
+
+// Returns nullopt if the cluster has been restored from this bucket already.
+absl::StatusOr<std::optional<v1::SetBucketResponse>> BeginRestore(AdminSession& session,
+                                                                  const RestoreOptions& options) {
+  ASSIGN_OR_RETURN(const auto status,
+                   session.Call(&client::AdminClient::GetBucket, v1::GetBucketRequest()));
+  const v1::BucketRecord& present = status.bucket();
+  if (present.url() == options.url && !present.is_restoring() &&
+      present.is_rehearsal() == options.is_rehearsal &&
+      (present.owner() > 1 || present.is_rehearsal()))
+    return std::nullopt;
+  v1::SetBucketRequest request;
+  request.set_url(options.url);
+  request.set_purpose(options.is_rehearsal ? v1::SetBucketRequest::REHEARSAL
+                                           : v1::SetBucketRequest::RESTORE);
+  std::cerr << "conclave: reading the backup in the bucket. If this command is interrupted, repeat "
+               "it before you start clients"
+            << std::endl;
+  ASSIGN_OR_RETURN(auto restored, session.Call(&client::AdminClient::SetBucket, request));
+  return std::optional(std::move(restored));
 }
 
 }  // namespace
@@ -116,31 +170,28 @@ bool ConfirmRestore(const RestoreOptions& options) {
 int RestoreFromBucket(const Globals& globals, const ClusterAccess& access,
                       const RestoreOptions& options, std::ostream& out, Json* report) {
   const Duration timeout = Duration::Seconds(globals.timeout_seconds);
-  v1::SetBucketRequest request;
-  request.set_url(options.url);
-  request.set_purpose(options.is_rehearsal ? v1::SetBucketRequest::REHEARSAL
-                                           : v1::SetBucketRequest::RESTORE);
-  std::cerr << "conclave: reading the backup in the bucket" << std::endl;
-  const auto restored = AdminSession(access, std::max(timeout, kSurveyTimeout))
-                            .Call(&client::AdminClient::SetBucket, request);
-  if (!restored.ok()) return Report(restored.status());
+  AdminSession patient(access, std::max(timeout, kSurveyTimeout));
+  const auto begun = BeginRestore(patient, options);
+  if (!begun.ok()) return Report(begun.status());
+  const v1::SetBucketResponse* restored = begun->has_value() ? &**begun : nullptr;
 
   AdminSession session(access, timeout);
   std::vector<LoweredOffset> lowered;
   const absl::Status finished =
       RepeatUntilOk(globals.timeout_given ? timeout : kRestoreTimeout, [&] {
         RETURN_IF_ERROR(CheckLoaded(session));
-        return LowerOffsets(session, *restored, lowered);
+        return LowerOffsets(session, restored, lowered);
       });
-  if (report != nullptr) *report = RestoreJson(*restored, lowered);
-  if (!globals.json()) out << RestoreText(*restored, lowered, options.is_rehearsal) << std::flush;
+  if (report != nullptr) *report = RestoreJson(begun->value_or(v1::SetBucketResponse()), lowered);
+  if (!globals.json())
+    out << (restored != nullptr ? RestoreText(*restored, lowered, options.is_rehearsal)
+                                : RepeatedRestoreText(lowered))
+        << std::flush;
   if (finished.ok()) return kDone;
-  return Report(MakeError(
-      ErrorCodeOf(finished),
-      absl::StrCat(
-          finished.message(),
-          ". The brokers go on by themselves. Before producers start, lower the offsets of groups "
-          "that are beyond the end of a partition; see 'conclave group describe'")));
+  return Report(MakeError(ErrorCodeOf(finished),
+                          absl::StrCat(finished.message(),
+                                       ". The restore is not finished, and groups may skip new "
+                                       "records. Repeat this command before you start clients")));
 }
 
 }  // namespace conclave::tools

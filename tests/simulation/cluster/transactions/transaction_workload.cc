@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "broker/partition/replica/replica.h"
+#include "common/base/types/ids.h"
 
 namespace conclave::cluster_sim {
 namespace {
@@ -82,7 +83,7 @@ bool TransactionWorkload::HasSameAborts(const broker::Replica& replica,
   // Each replica compacts at its own time.
   if (leader.config().compaction) return true;
   // A replica that was rebuilt from the leader knows only the remaining part of a transaction.
-  if (replica.log().log_start() > Offset(0))
+  if (std::max(replica.log().log_start(), leader.log().log_start()) > Offset(0))
     return context_.ledger.AgreesWith(replica.id().index, replica.log());
   return replica.log().transactions().contents().aborted ==
          leader.log().transactions().contents().aborted;
