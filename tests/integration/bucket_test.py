@@ -186,7 +186,9 @@ class BucketTest(unittest.TestCase):
         self.produce(new, "plain", 0, 15)
         self.produce(new, "t", 100, 105)
         self.assertEqual(new.must("consume", "t", "--group", "g", "--exit-at-end").split(), values(100, 105))
-        self.assertIn("end: g on plain-0 from 10 to 0\n", new.must("bucket", "restore", self.url, "--yes"))
+        repeated = new.cli("bucket", "restore", self.url, "--yes")
+        self.assertIn("end: g on plain-0 from 10 to 0\n", repeated.stdout)
+        self.assertIn("the ACLs of this cluster have no effect", repeated.stderr)
         self.assertEqual(new.must("consume", "plain", "--group", "g", "--exit-at-end").split(), values(0, 15))
 
     def test_a_rehearsal_changes_nothing(self):

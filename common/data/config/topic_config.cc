@@ -67,8 +67,8 @@ std::vector<SettingDefinition> TierSettings() {
           "Uploaded segments of a tiered topic leave the disks when their newest record is older "
           "than this. -1: no limit. -2: the same as retention.ms."),
       Integer("local.retention.bytes", "bytes", -2, -2, INT64_MAX,
-              "While a replica of a tiered topic is larger than this, its oldest uploaded segment "
-              "leaves the disk. -1: no limit. -2: the same as retention.bytes."),
+              "The oldest uploaded segment of a tiered topic leaves the disk if the other segments "
+              "have at least this size. -1: no limit. -2: the same as retention.bytes."),
       Switch("remote.log.copy.disable",
              "Whether a tiered topic stops its uploads. Uploaded records stay readable."),
       Switch(

@@ -67,9 +67,10 @@ int FlushBucket(const Globals& globals) {
         Duration::Seconds(globals.timeout_given ? globals.timeout_seconds : 3600);
     if (result.ok()) result = RepeatUntilOk(timeout, [&session] { return CheckFlushed(session); });
     if (!result.ok()) return Report(result);
-    return PrintResult(globals, {{"flushed", true}},
-                       "The bucket has the metadata, and the committed records of all tiered and "
-                       "compacted topics.\n");
+    return PrintResult(
+        globals, {{"flushed", true}},
+        "The bucket has the metadata, and the committed records of all tiered and "
+        "compacted topics. 'conclave bucket status' names the topics without a backup.\n");
   });
 }
 

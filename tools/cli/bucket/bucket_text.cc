@@ -165,15 +165,16 @@ std::string RestoreText(const v1::SetBucketResponse& restored,
                                : topic.name());
   }
   return absl::StrCat(
-      "The cluster ", IdText(restored.source_cluster_id()), " is restored. Its metadata is from ",
-      IsoTimeText(restored.backup_unix_ms()), ".\n", ListLine("Topics with records", filled),
+      "This cluster is restored from the cluster ", IdText(restored.source_cluster_id()),
+      ". The metadata is from ", IsoTimeText(restored.backup_unix_ms()), ".\n",
+      ListLine("Topics with records", filled),
       ListLine("Topics without records in the bucket", empty),
       ListLine("Deleted topics (after an undelete, repeat this command before clients use them)",
                deleted),
       ListLine("Topics with fewer replicas than before", fewer),
       ListLine("Partitions that may lack the last records of a committed transaction", cut),
       LoweredLine(lowered),
-      ListLine("Users that keep their passwords of this cluster",
+      ListLine("Users that existed here already, and do not get their old passwords",
                {restored.kept_users().begin(), restored.kept_users().end()}),
       "Records that the old cluster had not uploaded are missing. Each partition ends at its own "
       "last upload, so a "

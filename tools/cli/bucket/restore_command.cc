@@ -136,6 +136,18 @@ absl::Status LowerOffsets(AdminSession& session, const v1::SetBucketResponse* re
   return result;
 }
 
+// The restored topics may be open to everybody, although they were protected before.
+absl::Status WarnIfInsecure(AdminSession& session) {
+  ASSIGN_OR_RETURN(const auto health,
+                   session.Call(&client::AdminClient::GetHealth, v1::GetHealthRequest()));
+  for (const v1::HealthFinding& finding : health.findings()) {
+    if (finding.problem() == v1::HEALTH_PROBLEM_INSECURE)
+      std::cerr << "conclave: warning: " << finding.what() << ": " << finding.cause() << ". "
+                << finding.next_step() << std::endl;
+  }
+  return absl::OkStatus();
+}
+
 // Returns nullopt if the cluster has been restored from this bucket already.
 absl::StatusOr<std::optional<v1::SetBucketResponse>> BeginRestore(AdminSession& session,
                                                                   const RestoreOptions& options) {
@@ -180,7 +192,8 @@ int RestoreFromBucket(const Globals& globals, const ClusterAccess& access,
   const absl::Status finished =
       RepeatUntilOk(globals.timeout_given ? timeout : kRestoreTimeout, [&] {
         RETURN_IF_ERROR(CheckLoaded(session));
-        return LowerOffsets(session, restored, lowered);
+        RETURN_IF_ERROR(LowerOffsets(session, restored, lowered));
+        return WarnIfInsecure(session);
       });
   if (report != nullptr) *report = RestoreJson(begun->value_or(v1::SetBucketResponse()), lowered);
   if (!globals.json())

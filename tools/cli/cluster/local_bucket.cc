@@ -41,10 +41,9 @@ absl::Status AllowBucket(FileSystem& fs, LocalCluster& cluster, const std::strin
     needs_restart = needs_restart || StateOf(node.process) != ProcessState::kGone;
   }
   if (!needs_restart) return absl::OkStatus();
-  return MakeError(
-      v1::NOT_READY,
-      "the files of the brokers allow the bucket now, but running brokers have not read them. Run "
-      "'conclave cluster rolling-restart', and then repeat this command");
+  return MakeError(v1::NOT_READY,
+                   "the files of the brokers allow the bucket now, but running brokers have not "
+                   "read them. Run 'conclave cluster stop', and then repeat this command");
 }
 
 }  // namespace conclave::tools
