@@ -4,6 +4,8 @@
 
 #include "broker/kafka/testing/kafka_testing.h"
 #include "common/network/rpc/fetch_payloads.h"
+#include "conclave/v1/fetch.pb.h"
+#include "gtest/gtest.h"
 
 namespace conclave::kafka {
 namespace {
@@ -21,12 +23,12 @@ TEST_F(KafkaOffsetsTest, TranslatesTheSpecialTimestamps) {
   for (int i = 0; i <= 6; ++i) request.topics[0].partitions.push_back({i, -1, -i});
   const auto partitions = Ask(10, request).topics.at(0).partitions;
   std::vector<v1::OffsetSpec> specs;
-  for (int i = 0; i <= 4; ++i) specs.push_back(received->at(0).partitions(i).spec());
+  for (int i = 0; i <= 5; ++i) specs.push_back(received->at(0).partitions(i).spec());
   EXPECT_EQ(specs, (std::vector{v1::OFFSET_SPEC_TIMESTAMP, v1::OFFSET_SPEC_LATEST,
                                 v1::OFFSET_SPEC_EARLIEST, v1::OFFSET_SPEC_MAX_TIMESTAMP,
-                                v1::OFFSET_SPEC_EARLIEST}));
+                                v1::OFFSET_SPEC_EARLIEST_LOCAL, v1::OFFSET_SPEC_LATEST_TIERED}));
   EXPECT_EQ(partitions.at(4).offset, 7);
-  EXPECT_EQ(partitions.at(5).offset, -1) << "no record is in remote storage";
+  EXPECT_EQ(partitions.at(5).offset, 7);
   EXPECT_EQ(partitions.at(6).error_code, ErrorCode::kUnsupportedVersion);
 }
 

@@ -3,6 +3,7 @@
 #include <glog/logging.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <iostream>
 #include <string>
 #include <vector>
@@ -28,7 +29,8 @@ TEST(Canary, IsDetectedByTheExpectedInvariant) {
   for (uint64_t seed = g_first_seed, tried = 0; tried < kSeeds; ++seed) {
     if (!SwarmOf(seed).Has(g_needs)) continue;
     ++tried;
-    const RunResult result = RunSeed({.seed = seed});
+    const RunResult result =
+        RunSeed({.seed = seed, .may_have_bucket = std::ranges::count(g_needs, "bucket") > 0});
     if (result.violation.empty()) continue;
     if (result.violation.find(g_caught_by) != std::string::npos) {
       std::cout << g_canary << " is caught by seed " << seed << ", after " << others

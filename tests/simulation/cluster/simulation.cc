@@ -127,7 +127,7 @@ class Run : private control_sim::ControlPlane::Observer {
 
  private:
   static Swarm Draw(const RunOptions& options) {
-    Swarm swarm = SwarmOf(options.seed);
+    Swarm swarm = Swarm::Draw(Random(options.seed).Fork("swarm"), options.may_have_bucket);
     if (options.sends_a_second > 0) swarm.KeepOneProducer(options.sends_a_second);
     return swarm;
   }

@@ -18,6 +18,8 @@ struct RunOptions {
   // If positive, the only clients are a consumer and a producer that sends this many records per
   // simulated second.
   int sends_a_second = 0;
+  // A bucket changes the whole run. Set this to false for a seed that has found a bug without one.
+  bool may_have_bucket = true;
 };
 
 struct RunResult {

@@ -7,6 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "gtest/gtest.h"
+
 namespace conclave::cluster_sim {
 namespace {
 
@@ -156,7 +158,7 @@ TEST(ClusterRegression, SeedsThatHaveFoundBugs) {
   for (const uint64_t seed :
        {1266988293013, 1266988294454, 1266988294688, 1266988294842, 1266988295275, 2876832128414,
         272906590559, 272906591024, 791346452623, 574249416404, 3664246471185}) {
-    EXPECT_EQ(RunSeed({.seed = seed}).violation, "") << seed;
+    EXPECT_EQ(RunSeed({.seed = seed, .may_have_bucket = false}).violation, "") << seed;
   }
 }
 

@@ -100,7 +100,7 @@ void DrawBalance(Random random, Swarm& swarm) {
 
 }  // namespace
 
-Swarm Swarm::Draw(Random random) {
+Swarm Swarm::Draw(Random random, bool may_have_bucket) {
   Swarm swarm;
   swarm.cluster.brokers = random.Chance(0.6) ? 3 : static_cast<int>(random.Between(4, 5));
   swarm.cluster.wire = DrawWire(random);
@@ -163,7 +163,7 @@ Swarm Swarm::Draw(Random random) {
   DrawBalance(random.Fork("balancer"), swarm);
   swarm.changes_settings = random.Fork("settings").Chance(0.25);
   swarm.undeletes = random.Fork("undelete").Chance(0.3);
-  swarm.has_bucket = random.Fork("bucket").Chance(0.25);
+  swarm.has_bucket = may_have_bucket && random.Fork("bucket").Chance(0.25);
   if (swarm.has_bucket && !swarm.retention)
     swarm.cluster.retention_check_interval =
         std::min(swarm.cluster.retention_check_interval, Millis(1'000));

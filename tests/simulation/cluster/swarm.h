@@ -74,7 +74,7 @@ struct Swarm {
 
   Duration faults_for;
 
-  static Swarm Draw(Random random);
+  static Swarm Draw(Random random, bool may_have_bucket = true);
   // Returns for the name of each feature whether this simulation has it. swarm_test.cc requires
   // that each pair of features meets.
   std::map<std::string, bool> Features() const;
