@@ -180,7 +180,8 @@ class ReplicaSet {
   // time, the executor never waits for the disk.
   bool is_serving() const { return has_roles_ && run_state_.IsRunning(); }
 
-  // Reports that the log of an elected replica continues its tier now, so that it can lead.
+  // Call this when an elected replica has loaded the end of its log from the bucket. It can then
+  // become the leader.
   void OnLoadedFromTier(const PartitionId& id);
 
   // Prepares a planned change of the partition's leader; see LeaderReplica::PrepareHandover().

@@ -72,7 +72,8 @@ Future<absl::Status> TierWriter::AdoptNewestRoot() {
                      " nor a newer one. Check whether somebody has deleted objects"));
   }
   if (!found && pointer_.owner() == 0) co_return absl::OkStatus();
-  // The metadata waits for a pointer of this owner, even if the tier is empty.
+  // The broker serves the partition only after the new owner has committed a pointer. So the writer
+  // commits one for an empty tier, too.
   if (!found) co_return co_await Publish(v1::TierRoot(), pointer_.generation() + 1);
   if (newest->authority == options_.authority) objects_ = std::max(objects_, newest->serial >> 32);
   co_return co_await Publish(found->root, std::max(newest->generation, pointer_.generation()) + 1);

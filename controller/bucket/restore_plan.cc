@@ -29,7 +29,8 @@ namespace {
 // One batch creates topics with about this many partitions.
 constexpr int kPartitionsPerBatch = 1000;
 
-// The old cluster may have had elections, and even a recovery, after its last backup.
+// Returns a leader epoch above all those of the old cluster. It leaves room for elections and for
+// one recovery of the quorum after the last backup.
 absl::StatusOr<int32_t> FirstLeaderEpoch(const v1::ReportBucketRequest& request) {
   int32_t last = 0;
   for (const v1::TopicBackup& topic : request.backup().topics())

@@ -23,7 +23,8 @@ PartitionId PartitionOfLog(const v1::LogDescription& log) {
   return {TopicId::FromBytes(log.topic_id()).value_or(TopicId()), PartitionIndex(log.partition())};
 }
 
-// Names the replica that has the most bytes more than another one. Returns "" if there is none.
+// Returns advice for the tiered partition whose replicas differ most in size. Returns "" if there
+// is none.
 std::string AdviceOnLongerLogs(const MetadataImage& image, const BrokerAnswers& brokers) {
   std::map<PartitionId, std::set<std::pair<uint64_t, BrokerId>>> sizes;
   for (const auto& [broker, answer] : brokers) {

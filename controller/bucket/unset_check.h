@@ -7,8 +7,8 @@
 
 namespace conclave::controller {
 
-// Returns POLICY_VIOLATION if the cluster may lose records without its bucket. `brokers` must have
-// the logs.
+// Returns POLICY_VIOLATION if the cluster may lose records without its bucket. The answers in
+// `brokers` must describe the brokers' logs.
 absl::Status CheckUnsetLosesNothing(const MetadataImage& image, const BrokerAnswers& brokers);
 
 }  // namespace conclave::controller

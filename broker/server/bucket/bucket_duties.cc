@@ -76,7 +76,7 @@ Future<absl::Status> BucketDuties::Claim() {
   co_return co_await reports_.Report(std::move(request));
 }
 
-// A topic is done when a second look, some time after the last deletion, has found nothing.
+// The purge of a topic ends when a second listing, some time after the last deletion, is empty.
 Future<absl::Status> BucketDuties::Purge(Duration interval) {
   const Clock& clock = session_.deletions().executor().clock();
   v1::ReportBucketRequest request;

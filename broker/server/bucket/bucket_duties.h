@@ -55,7 +55,8 @@ class BucketDuties {
   BucketSession& session_;
   BucketReports& reports_;
   MetadataUploader uploader_;
-  // When to look for late uploads of each topic whose objects have been deleted.
+  // For each purged topic, the time at which the broker lists its objects again. An upload may have
+  // arrived after the last deletion.
   std::map<TopicId, MonotonicTime> next_purge_;
   Duty backup_;
   Duty purge_;

@@ -50,7 +50,8 @@ class BucketService {
     TierWriters writers;
   };
 
-  // Reads end some time after their caller has given up. Changes always run to their end.
+  // The service cancels a read ten seconds after its caller has given up. It never cancels a
+  // change.
   enum class Kind { kRead, kChange };
 
   struct Environment {

@@ -81,7 +81,8 @@ Future<absl::StatusOr<v1::SetBucketResponse>> BucketSetup::Set(v1::SetBucketRequ
   CO_ASSIGN_OR_RETURN(const int32_t owner, co_await claim);
   bucket.set_owner(owner);
   if (!is_new) {
-    // The old cluster could delete what a backup from before the claim needs.
+    // The broker reads the backup again after the claim. Until the claim, the old cluster could
+    // delete objects that an earlier backup needs.
     CO_ASSIGN_OR_RETURN(auto backup, co_await tier::LoadMetadataBackup(client()));
     if (!backup) co_return NoBackup();
     *report.mutable_backup() = *std::move(backup);
@@ -118,7 +119,7 @@ Future<absl::StatusOr<int32_t>> BucketSetup::ClaimForRestore(std::string url, bo
   CO_RETURN_IF_ERROR(co_await ProbeOnAllBrokers(url, !is_rehearsal));
   bucket::Owner owner{present->number, environment_.image.cluster_id(),
                       environment_.image.history().quorum};
-  // The same owner may have used the bucket before, and then needs a new number, too.
+  // If this cluster has written the backup itself, it must claim the next owner number, too.
   const bool is_claimed = *present == owner && backup->cluster_id() != owner.cluster.ToBytes();
   if (is_rehearsal || is_claimed) co_return owner.number.value();
   // A client may have created a topic meanwhile, and the claim cannot be undone.

@@ -18,7 +18,7 @@ TaskHost::Id TaskHost::Post(Start start) {
 }
 
 void TaskHost::Cancel(Id id, Duration delay) {
-  // The first step keeps the order with the task of Post().
+  // The timer starts in a task, so that it comes after the task that starts the coroutine.
   executor_.Post([this, id, delay] {
     if (tasks_.contains(id)) executor_.PostAfter(delay, [this, id] { tasks_.erase(id); });
   });

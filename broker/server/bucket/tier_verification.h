@@ -9,8 +9,8 @@
 
 namespace conclave::broker {
 
-// Serves a VerifyBucketRequest with the pointers of `image`. `session` must outlive the future. It
-// must be new, because a cache would hide damage.
+// Downloads and checks the uploaded records of the partitions in `image`. `session` must outlive
+// the future. Pass a new session, because records in its cache would hide damaged objects.
 Future<absl::StatusOr<v1::VerifyBucketResponse>> VerifyTiers(MetadataImage image,
                                                              absl::StatusOr<BucketSession*> session,
                                                              v1::VerifyBucketRequest request);

@@ -23,7 +23,8 @@ std::shared_ptr<TierWriters::Entry> TierWriters::EntryOf(const PartitionId& id,
   std::shared_ptr<Entry>& entry = entries_[id];
   if (entry != nullptr && entry->authority == authority) return entry;
   v1::TierPointer pointer = image_.bucket().PointerOf(id);
-  // The leader may serve a partition without a pointer already, so it must not adopt an old tier.
+  // A partition without a pointer may have new records already. So its writer must not continue
+  // objects that an earlier owner of the bucket has left.
   if (pointer.owner() == 0) pointer.set_owner(authority.owner);
   tier::TierWriter::Environment environment{
       session_.uploads(), session_.write_cache(),
@@ -57,7 +58,7 @@ Future<absl::StatusOr<int64_t>> TierWriters::Confirm(PartitionId id, TierAuthori
     if (!entry->is_busy && !entry->writer.HasUnconfirmedCommit())
       co_return entry->writer.pointer().generation();
   }
-  // No tier has this generation, so the writer is only prepared.
+  // No tier has the generation -1, so Change() only repeats the commit and runs no work.
   co_return co_await Change(id, authority, /*generation=*/-1, nullptr);
 }
 

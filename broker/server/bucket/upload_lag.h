@@ -31,7 +31,8 @@ class UploadLag {
   std::vector<Mark> marks_;
 };
 
-// Adds a wait of `age` to the report. `interval` is the value of bucket.upload.interval.ms.
+// Adds to the report that records have waited for their upload for the time `age`. `interval` is
+// the value of bucket.upload.interval.ms.
 void AddLag(Duration age, Duration interval, v1::UploadReport& report);
 
 }  // namespace conclave::broker

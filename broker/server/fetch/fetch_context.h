@@ -43,7 +43,8 @@ struct FetchContext {
   std::function<void(const FetchMode&, size_t bytes)> count_sent = [](const FetchMode&, size_t) {};
   // False for the web console, whose reads must not change the traffic that it shows.
   bool counts_as_consumed = true;
-  // Serves the records that are only in the bucket, and the id of that bucket.
+  // The service reads the records that are only in the bucket. The function returns the id of that
+  // bucket.
   BucketService* bucket = nullptr;
   std::function<uint64_t()> bucket_id = nullptr;
 

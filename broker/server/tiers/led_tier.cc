@@ -54,7 +54,8 @@ uint64_t LedTier::WaitingBytes(const Replica& replica) const {
 
 void LedTier::NoteFlush(const Replica& replica) {
   const int64_t flushes = elected_.replicas.image().bucket().record().flushes();
-  // Otherwise more records may be committed than this replica knows.
+  // A new leader waits until its high watermark is current. Before that, it may not know all
+  // committed records.
   if (flushes == flushes_ || !replica.leader()->IsHighWatermarkCurrent()) return;
   flushes_ = flushes;
   // Records of other producers may follow an open transaction, so a flush waits for its end.
@@ -69,7 +70,8 @@ bool LedTier::IsUploadDue(const Replica& replica, uint64_t waiting_bytes) const 
              (needs_room ? std::min(kMinObjectBytes, config_.upload_bytes) : config_.upload_bytes);
 }
 
-// Only transactions that have ended are uploaded. So the log has lost the marker of an open one.
+// Leaders upload only transactions that have ended. If an uploaded transaction is open in the log,
+// the log has lost its marker.
 bool LedTier::LacksCutCommits(const Replica& replica) const {
   const Offset end = replica.tier().end();
   return cut_at_ != end &&

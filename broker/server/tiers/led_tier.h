@@ -59,8 +59,8 @@ class LedTier {
   // Returns true if the topic is not tiered any more, but its first upload may still be committed.
   // That would bring back records that are deleted only on the disks meanwhile.
   bool MayGainRecords() const;
-  // Returns whether a transaction has committed that is open in the log, and begins below the end
-  // of the tier. Returns nullopt until the leader has read that from the bucket.
+  // Returns whether the producer's transaction has committed. It must be open in the log, and begin
+  // below the end of the tier. Returns nullopt until the leader has read that from the bucket.
   std::optional<bool> HasCommitted(ProducerId producer) const;
 
  private:

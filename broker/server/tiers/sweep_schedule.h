@@ -10,9 +10,9 @@
 
 namespace conclave::broker {
 
-// Decides when a leader sweeps its partition. A sweep costs several requests, so it follows only
-// commits that leave garbage worth the price. It waits before it starts, so that readers with the
-// previous pointer can finish. Not thread-safe.
+// Decides when a leader sweeps its partition. A sweep costs several requests, so it runs only after
+// records have expired, an upload has failed, or old roots have accumulated. It waits before it
+// starts, so that readers with the previous pointer can finish. Not thread-safe.
 class SweepSchedule {
  public:
   struct Due {

@@ -43,7 +43,8 @@ struct TierStep {
   tier::Retention retention = {};
 };
 
-// Returns the offset below which the bucket has what the tier's mode asks for.
+// Returns the offset below which the records are uploaded. Returns 0 if the tier must first become
+// a backup, or stop being one.
 Offset UploadedFor(const PartitionTier& tier);
 
 // Returns what the settings of a topic let expire in its tier.

@@ -34,7 +34,7 @@ absl::Status AllowBucket(FileSystem& fs, LocalCluster& cluster, const std::strin
       continue;
     }
     ASSIGN_OR_RETURN(const std::string text, ReadWholeFile(fs, node.config_file, kMaxConfigBytes));
-    // The first line of a file cannot belong to a table.
+    // The setting goes into the first line, because a later line could belong to a TOML table.
     RETURN_IF_ERROR(WriteFileAtomically(fs, node.config_file,
                                         absl::StrCat("bucket.allowed = \"", place, "\"\n", text)));
     node.bucket_allowed = place;
