@@ -16,6 +16,8 @@
 #include "broker/group/group_coordinator.h"
 #include "broker/group/heartbeat_adapter.h"
 #include "common/base/error/error.h"
+#include "common/data/metadata/partition.h"
+#include "common/data/metadata/restored_end.h"
 
 namespace conclave::group {
 
@@ -73,6 +75,7 @@ class CoordinatorHarness {
     coordinator->SetIsTopicDeleted([this](TopicId id) {
       return replaced_.contains(id) && std::ranges::count(deleted_, id) == 0;
     });
+    coordinator->SetRestoredEnds([this](const PartitionId&) { return restored_end; });
     if (before_load) before_load();
     std::vector<GroupCoordinator::TopicChange> topics;
     for (const auto& [name, topic] : topics_) topics.push_back({name, topic});
@@ -87,6 +90,9 @@ class CoordinatorHarness {
   }
 
   // --- Topics ---
+
+  // If this is set, all partitions have been restored with this end.
+  std::optional<RestoredEnd> restored_end;
 
   TopicId SetTopic(const std::string& name, int32_t partitions, uint64_t incarnation = 1) {
     const TopicId id = TopicId::FromRandom(incarnation, std::hash<std::string>()(name));

@@ -42,6 +42,8 @@ std::string GroupCoordinator::DrawMemberId() {
 
 void GroupCoordinator::Load(GroupImage groups, Offset epoch_start, Now now) {
   groups.RemoveIncomplete();
+  for (std::string& line : restored_offsets_.Lower(groups, topics_))
+    AddAction(LogLine{std::move(line)});
   CoordinatorRuntime::Load(std::move(groups), epoch_start, now);
 }
 
@@ -184,6 +186,7 @@ void GroupCoordinator::UpdateAllGroups(Now now) {
 
 void GroupCoordinator::UpdateGroup(const std::string& group, Now now) {
   RecordWriter writer = NewWriter(now);
+  restored_offsets_.Store(writer, group);
   StartNewPartitionsAtZero(writer, group, topics_);
   std::vector<PartitionId> gone;
   for (const auto& [partition, offset] : speculative().Find(group)->offsets) {

@@ -20,6 +20,7 @@
 #include "broker/group/member_sessions.h"
 #include "broker/group/offset_commits.h"
 #include "broker/group/present_members.h"
+#include "broker/group/restored_offsets.h"
 #include "broker/group/runtime_types.h"
 #include "broker/group/topic_view.h"
 #include "common/base/random/random.h"
@@ -65,6 +66,10 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
   // changes. The coordinator drops the offsets of a topic only when it is purged.
   void TopicsChanged(const std::vector<TopicChange>& changes, const std::vector<TopicId>& purged,
                      Now now);
+  // See TopicView::SetRestoredEnds(). Call this before Load().
+  void SetRestoredEnds(TopicView::RestoredEndFinder find) {
+    topics_.SetRestoredEnds(std::move(find));
+  }
   // See TopicView::SetIsDeleted().
   void SetIsTopicDeleted(std::function<bool(TopicId)> is_deleted) {
     topics_.SetIsDeleted(std::move(is_deleted));
@@ -153,6 +158,7 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
   TopicView topics_;
   // The deleted topics whose offsets may still have to be removed.
   std::set<TopicId> purged_topics_;
+  RestoredOffsets restored_offsets_;
 
   PresentMembers members_{*this};
   MemberSessions sessions_{*this};

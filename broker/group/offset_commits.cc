@@ -101,8 +101,10 @@ void OffsetCommits::StoreOffsets(RequestId request, const v1::CommitOffsetsReque
     }
     result.set_topic(topic);
     result.set_topic_id(partition.topic.ToBytes());
-    const StoredOffset stored{Offset(offset.offset()), LeaderEpoch(offset.leader_epoch()),
-                              offset.metadata(), topic, now.wall};
+    StoredOffset stored{Offset(offset.offset()), LeaderEpoch(offset.leader_epoch()),
+                        offset.metadata(), topic, now.wall};
+    if (const auto restored = runtime_.topics().FindRestoredEnd(partition))
+      stored.restore_epoch = restored->restore_epoch;
     const Group* group = runtime_.speculative().Find(commit.group());
     if (transaction_number) {
       AddPendingOffset(writer, commit.group(),

@@ -11,6 +11,8 @@
 
 #include "absl/status/status.h"
 #include "common/base/types/ids.h"
+#include "common/data/metadata/partition.h"
+#include "common/data/metadata/restored_end.h"
 
 namespace conclave::group {
 
@@ -46,6 +48,13 @@ class TopicView {
   }
   bool IsDeleted(TopicId id) const { return is_deleted_ && is_deleted_(id); }
 
+  using RestoredEndFinder = std::function<std::optional<RestoredEnd>(const PartitionId&)>;
+  // `find` returns nullopt for a topic that no restore has created.
+  void SetRestoredEnds(RestoredEndFinder find) { find_restored_end_ = std::move(find); }
+  std::optional<RestoredEnd> FindRestoredEnd(const PartitionId& id) const {
+    return find_restored_end_ ? find_restored_end_(id) : std::nullopt;
+  }
+
   // Returns nullptr if there is no such topic.
   const TopicInfo* Find(const std::string& name) const {
     const auto found = by_name_.find(name);
@@ -62,6 +71,7 @@ class TopicView {
 
  private:
   std::function<bool(TopicId)> is_deleted_;
+  RestoredEndFinder find_restored_end_;
   std::map<std::string, TopicInfo> by_name_;
   std::map<TopicId, Named> by_id_;
   // The results of Matching() since the last topic was created or deleted.

@@ -1,5 +1,8 @@
 #include "broker/tier/part_cache.h"
 
+#include <algorithm>
+#include <cstdint>
+
 #include "common/base/error/coroutine_macros.h"
 #include "common/network/bucket/bucket_error.h"
 
@@ -32,17 +35,59 @@ Future<PartCache::Loaded<void>> PartCache::LoadAny(AnyPart part) {
   return promise.future();
 }
 
-bool PartCache::Prefetch(AnyPart part) {
-  if (Has(part)) return true;
+bool PartCache::Prefetch(std::vector<AnyPart> parts) {
+  std::erase_if(parts, [this](const AnyPart& part) { return Has(part); });
+  if (parts.empty()) return true;
+  size_t weight = 0;
+  for (const AnyPart& part : parts) weight += part.weight;
   ReleaseOldPrefetches();
-  if (!waiting_.empty() || unread_bytes_ + part.weight > capacity_bytes_ / 2 ||
-      !MakeRoom(part.weight))
+  if (!waiting_.empty() || unread_bytes_ + weight > capacity_bytes_ / 2 || !MakeRoom(weight))
     return false;
-  Entry& entry = Add(std::move(part));
-  entry.is_unread = true;
-  unread_bytes_ += entry.part.weight;
-  Start(entry);
+  unread_bytes_ += weight;
+  std::vector<Bytes> bytes = Request(parts);
+  for (size_t i = 0; i < parts.size(); ++i) {
+    Entry& entry = Add(std::move(parts[i]));
+    entry.is_unread = true;
+    Start(entry, std::move(bytes[i]));
+  }
   return true;
+}
+
+std::vector<PartCache::Bytes> PartCache::Request(const std::vector<AnyPart>& parts) {
+  const uint64_t begin = parts.front().range.position;
+  const uint64_t end = parts.back().range.position + parts.back().range.size;
+  Bytes all = client_.Get(parts.front().key, bucket::ByteRange{begin, end - begin});
+  std::vector<Bytes> bytes;
+  if (parts.size() == 1) {
+    bytes.push_back(std::move(all));
+    return bytes;
+  }
+  const auto request =
+      shared_requests_.insert(shared_requests_.end(), SharedRequest{std::move(all), {}});
+  for (const AnyPart& part : parts) {
+    const Bytes::Promise promise;
+    request->parts.push_back({{part.range.position - begin, part.range.size}, promise});
+    bytes.push_back(promise.future());
+  }
+  WhenReady(request->bytes, [this, request] { Distribute(request); });
+  return bytes;
+}
+
+void PartCache::Distribute(std::list<SharedRequest>::iterator request) {
+  const absl::StatusOr<Buffer> all = request->bytes.Take();
+  const auto parts = std::move(request->parts);
+  shared_requests_.erase(request);
+  // A reader may destroy this cache, so the loop uses no member.
+  for (const auto& [range, promise] : parts) {
+    if (!all.ok()) {
+      promise.Set(all.status());
+      continue;
+    }
+    // If the answer is too short, the part's own check reports that.
+    const size_t begin = std::min<size_t>(range.position, all->size());
+    promise.Set(
+        Buffer(all->Sub(begin, std::min<size_t>(range.size, all->size() - begin)).ToString()));
+  }
 }
 
 PartCache::Entry& PartCache::Add(AnyPart part) {
@@ -75,27 +120,25 @@ bool PartCache::MakeRoom(size_t bytes) {
 void PartCache::StartWaiting() {
   ReleaseOldPrefetches();
   while (!waiting_.empty() && (MakeRoom(waiting_.front()->part.weight) || downloads_ == 0)) {
-    Start(*waiting_.front());
+    const AnyPart& part = waiting_.front()->part;
+    Start(*waiting_.front(), client_.Get(part.key, part.range));
     waiting_.pop_front();
   }
 }
 
-void PartCache::Start(Entry& entry) {
+void PartCache::Start(Entry& entry, Bytes bytes) {
   used_bytes_ += entry.part.weight;
   ++downloads_;
-  entry.download.emplace(Download(entry.part));
-  const auto finish = [this, &entry] { Finish(entry); };
-  // Finish() resumes readers, which may change the cache. So it must not run inside this call.
-  if (entry.download->is_ready()) return client_.executor().Post(lifetime_.Guard(finish));
-  entry.download->OnReady(finish);
+  entry.download.emplace(Download(entry.part, std::move(bytes)));
+  WhenReady(*entry.download, [this, &entry] { Finish(entry); });
 }
 
-Future<PartCache::Loaded<void>> PartCache::Download(const AnyPart& part) {
-  for (bool is_last = false;; is_last = true) {
-    CO_ASSIGN_OR_RETURN(const Buffer bytes, co_await client_.Get(part.key, part.range));
-    Loaded<void> value = part.decode(bytes);
-    if (is_last || bucket::FailureOf(value.status()) != bucket::Failure::kDamaged) co_return value;
-  }
+Future<PartCache::Loaded<void>> PartCache::Download(const AnyPart& part, Bytes first_attempt) {
+  CO_ASSIGN_OR_RETURN(const Buffer first, co_await first_attempt);
+  Loaded<void> value = part.decode(first);
+  if (bucket::FailureOf(value.status()) != bucket::Failure::kDamaged) co_return value;
+  CO_ASSIGN_OR_RETURN(const Buffer second, co_await client_.Get(part.key, part.range));
+  co_return part.decode(second);
 }
 
 void PartCache::Finish(Entry& entry) {

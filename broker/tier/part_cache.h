@@ -67,9 +67,10 @@ class PartCache {
   }
   // Returns true if the part is in memory, or on its way.
   bool Has(const AnyPart& part) const { return entries_.contains(part.id); }
-  // Starts to download a part that a reader will probably need. Returns false if there is no room.
+  // Starts to download parts that a reader will probably need, with one request. They must be
+  // neighbours in one object, in their order. Returns false if there is no room for all of them.
   // Such parts use at most half of the memory, and are kept for at least 30 s.
-  bool Prefetch(AnyPart part);
+  bool Prefetch(std::vector<AnyPart> parts);
 
   size_t used_bytes() const { return used_bytes_; }
 
@@ -87,6 +88,13 @@ class PartCache {
     std::list<Entry*>::iterator place;
   };
 
+  using Bytes = Future<absl::StatusOr<Buffer>>;
+  // One request for several parts.
+  struct SharedRequest {
+    Bytes bytes;
+    std::vector<std::pair<bucket::ByteRange, Bytes::Promise>> parts;
+  };
+
   Future<Loaded<void>> LoadAny(AnyPart part);
   Entry& Add(AnyPart part);
   void MarkUsed(Entry& entry);
@@ -94,12 +102,22 @@ class PartCache {
   // Removes the least recently used values until `bytes` fit. Returns false if they do not.
   bool MakeRoom(size_t bytes);
   void StartWaiting();
-  void Start(Entry& entry);
-  Future<Loaded<void>> Download(const AnyPart& part);
+  // Returns the bytes of each part. They share no memory, so that each can be freed alone.
+  std::vector<Bytes> Request(const std::vector<AnyPart>& parts);
+  void Distribute(std::list<SharedRequest>::iterator request);
+  void Start(Entry& entry, Bytes bytes);
+  Future<Loaded<void>> Download(const AnyPart& part, Bytes first_attempt);
   void Finish(Entry& entry);
+  // `finish` resumes readers, which may change the cache. So it never runs inside this call.
+  template <class T>
+  void WhenReady(Future<T>& future, std::function<void()> finish) {
+    if (future.is_ready()) return client_.executor().Post(lifetime_.Guard(std::move(finish)));
+    future.OnReady(std::move(finish));
+  }
 
   bucket::BucketClient& client_;
   const size_t capacity_bytes_;
+  std::list<SharedRequest> shared_requests_;
   std::map<std::string, Entry> entries_;
   // The entries that wait for memory.
   std::deque<Entry*> waiting_;

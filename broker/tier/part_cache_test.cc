@@ -4,11 +4,14 @@
 #include <gtest/gtest.h>
 
 #include <cstdint>
+#include <string>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "broker/tier/format/sealed_message.h"
 #include "common/network/bucket/bucket_error.h"
 #include "common/network/bucket/testing/bucket_world.h"
+#include "gtest/gtest.h"
 
 namespace conclave::tier {
 namespace {
@@ -66,23 +69,40 @@ TEST_F(PartCacheTest, DropsTheLeastRecentlyUsedPartAndAcceptsAHugeOne) {
 }
 
 TEST_F(PartCacheTest, KeepsPrefetchedPartsForSomeTimeInHalfOfItsMemory) {
-  EXPECT_TRUE(cache_.Prefetch(PartOf(1)));
-  EXPECT_TRUE(cache_.Prefetch(PartOf(2)));
-  EXPECT_FALSE(cache_.Prefetch(PartOf(3)));
+  EXPECT_TRUE(cache_.Prefetch({PartOf(1)}));
+  EXPECT_TRUE(cache_.Prefetch({PartOf(2)}));
+  EXPECT_FALSE(cache_.Prefetch({PartOf(3)}));
   for (int i = 10; i < 20; ++i) EXPECT_EQ(Load(i), absl::OkStatus());
   EXPECT_NE(cache_.Peek(PartOf(1)), nullptr);
   world_.scheduler.RunFor(Duration::Seconds(31));
-  EXPECT_TRUE(cache_.Prefetch(PartOf(3)));
+  EXPECT_TRUE(cache_.Prefetch({PartOf(3)}));
 }
 
 TEST_F(PartCacheTest, DownloadsADamagedPartAgainAndKeepsNoError) {
   world_.store.objects()["1"] = "evil";
-  EXPECT_TRUE(cache_.Prefetch(PartOf(1)));
+  EXPECT_TRUE(cache_.Prefetch({PartOf(1)}));
   EXPECT_EQ(bucket::FailureOf(Load(1)), bucket::Failure::kDamaged);
   EXPECT_EQ(Gets(), 2u);
   EXPECT_EQ(cache_.used_bytes(), 0u);
   world_.store.objects()["1"] = "good";
   EXPECT_EQ(Load(1), absl::OkStatus());
+}
+
+TEST_F(PartCacheTest, NeighboursShareARequestButNotTheirDamage) {
+  world_.store.objects()["object"] = "goodevilgood";
+  std::vector<Part<std::string>> parts;
+  for (uint64_t i = 0; i < 3; ++i) {
+    parts.push_back(PartOf(static_cast<int>(i), /*weight=*/5));
+    parts.back().key = "object";
+    parts.back().range = {4 * i, 4};
+  }
+  EXPECT_TRUE(cache_.Prefetch({parts.begin(), parts.end()}));
+  EXPECT_EQ(bucket::FailureOf(world_.Wait(cache_.Load(parts[1])).status()),
+            bucket::Failure::kDamaged);
+  EXPECT_NE(cache_.Peek(parts[0]), nullptr);
+  EXPECT_NE(cache_.Peek(parts[2]), nullptr);
+  EXPECT_EQ(Gets(), 2u);
+  EXPECT_EQ(cache_.used_bytes(), 10u);
 }
 
 TEST_F(PartCacheTest, RefusesAnInvalidKeyAndAnEndlessQueue) {

@@ -1,6 +1,8 @@
 #include "broker/tier/read_ahead.h"
 
 #include <algorithm>
+#include <utility>
+#include <vector>
 
 #include "broker/tier/format/extents.h"
 #include "broker/tier/part_cache.h"
@@ -8,6 +10,8 @@
 
 namespace conclave::tier {
 namespace {
+
+constexpr uint64_t kParallelRequests = 8;
 
 // Walks through the manifest, and prefetches its parts. Each method returns false if `bytes_left`
 // or the memory of the cache is used up.
@@ -22,31 +26,40 @@ struct Prefetcher {
   bool VisitPage(const v1::TierExtent& extent) {
     const Part<v1::TierPage> part = manifest.PagePart(extent);
     if (const auto page = manifest.cache().Peek(part)) return Visit(page->extents());
-    return Request(part, extent.record_bytes());
+    return Request({part}, extent.record_bytes());
   }
 
   bool VisitObject(const v1::TierExtent& extent) {
     const Part<v1::TierIndex> part = manifest.IndexPart(extent);
     const auto index = manifest.cache().Peek(part);
-    if (index == nullptr) return Request(part, extent.record_bytes());
-    for (auto chunk = FirstEndingAfter(index->chunks(), from); chunk != index->chunks().end();
-         ++chunk) {
-      if (!Request(manifest.ChunkPart(extent, *chunk), chunk->size())) return false;
+    if (index == nullptr) return Request({part}, extent.record_bytes());
+    const auto end = index->chunks().end();
+    for (auto chunk = FirstEndingAfter(index->chunks(), from); chunk != end;) {
+      // The groups have fixed borders. Otherwise each later call would add only a single chunk.
+      const uint64_t group = chunk->position() / request_bytes;
+      std::vector<AnyPart> chunks;
+      uint64_t bytes = 0;
+      for (; chunk != end && chunk->position() / request_bytes == group; ++chunk) {
+        chunks.push_back(manifest.ChunkPart(extent, *chunk));
+        bytes += chunk->size();
+      }
+      if (!Request(std::move(chunks), bytes)) return false;
     }
     return true;
   }
 
-  bool Request(const AnyPart& part, uint64_t record_bytes) {
+  bool Request(std::vector<AnyPart> parts, uint64_t record_bytes) {
     // A tiny object counts as this size, which limits the number of requests.
     constexpr uint64_t kLeastBytes = 512 << 10;
     if (bytes_left == 0) return false;
     bytes_left -= std::min(bytes_left, std::max(record_bytes, kLeastBytes));
-    return manifest.cache().Prefetch(part);
+    return manifest.cache().Prefetch(std::move(parts));
   }
 
   const Manifest& manifest;
   Offset from;
   uint64_t bytes_left;
+  const uint64_t request_bytes = std::max<uint64_t>(1, bytes_left / kParallelRequests);
 };
 
 }  // namespace

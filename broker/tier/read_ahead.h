@@ -10,7 +10,8 @@ namespace conclave::tier {
 
 // Prefetches about `bytes` of the records from `offset` on, and the parts of the manifest that
 // describe them. It never waits: what it cannot find yet, it prefetches in a later call. It does
-// less if the cache has no room.
+// less if the cache has no room. One request reads neighbouring chunks with an eighth of `bytes`,
+// because each request costs time and money.
 void ReadAhead(const Manifest& manifest, Offset offset, uint64_t bytes);
 
 }  // namespace conclave::tier

@@ -19,10 +19,10 @@ namespace {
 
 // A client that only samples some records must not cause many downloads.
 constexpr uint64_t kFirstReadAheadBytes = uint64_t{2} << 20;
-constexpr uint64_t kFullReadAheadBytes = uint64_t{16} << 20;
+constexpr uint64_t kFullReadAheadBytes = uint64_t{32} << 20;
 
-// The copy lets the cache free a chunk while a slow client still has some of its batches.
-log::LogRead CopyBatches(const Buffer& batches, Offset from, size_t max_bytes) {
+// Copies a small part of the chunk, so that a slow client does not keep the whole chunk in memory.
+log::LogRead TakeBatches(const Buffer& batches, Offset from, size_t max_bytes) {
   size_t begin = 0;
   size_t end = 0;
   while (const std::optional<BatchHeader> header = ParseBatchHeader(batches, end)) {
@@ -32,7 +32,8 @@ log::LogRead CopyBatches(const Buffer& batches, Offset from, size_t max_bytes) {
     if (header->next_offset() <= from) begin = end;
     from = std::max(from, header->next_offset());
   }
-  return {Buffer(batches.Sub(begin, end - begin).ToString()), from};
+  const Buffer taken = batches.Sub(begin, end - begin);
+  return {2 * taken.size() < batches.size() ? Buffer(taken.ToString()) : taken, from};
 }
 
 std::optional<log::TimestampedOffset> FindInBatches(const Buffer& batches, int64_t timestamp_ms,
@@ -69,7 +70,7 @@ Future<absl::StatusOr<TierRead>> TierReader::Read(Offset from, size_t max_bytes)
   auto loading = manifest_.cache().Load(std::move(part));
   ReadAhead(manifest_, Offset(description.end_offset()), ahead);
   CO_ASSIGN_OR_RETURN(const auto chunk, co_await loading);
-  co_return TierRead{CopyBatches(chunk->batches, from, max_bytes), chunk->aborted};
+  co_return TierRead{TakeBatches(chunk->batches, from, max_bytes), chunk->aborted};
 }
 
 Future<TierReader::Found> TierReader::FindTimestamp(int64_t timestamp_ms) const {

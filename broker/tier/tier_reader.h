@@ -18,7 +18,7 @@
 namespace conclave::tier {
 
 struct TierRead {
-  // The batches share no memory with the cache.
+  // The batches keep at most twice their size in memory. They must not be changed.
   log::LogRead read;
   // The aborted transactions to which these batches may belong.
   log::AbortedTransactions aborted;

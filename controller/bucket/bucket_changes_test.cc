@@ -1,11 +1,15 @@
 #include "controller/bucket/bucket_changes.h"
 
+#include <cstdint>
+
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "common/base/error/error.h"
 #include "common/base/types/ids.h"
 #include "common/data/feature/release.h"
+#include "common/data/metadata/bucket_state.h"
 #include "common/data/metadata/image.h"
+#include "common/data/metadata/partition.h"
 #include "common/data/metadata/partition_tier.h"
 #include "common/data/metadata/testing.h"
 #include "common/data/metadata/topic.h"
@@ -78,12 +82,42 @@ TEST_F(BucketChangesTest, RestoresATopicWithMorePartitionsThanOneRequestMayCreat
   topic.mutable_topic()->set_topic_id(metadata_testing::TopicNumber(1).ToBytes());
   topic.set_partitions(11'500);
   topic.set_replication_factor(1);
+  const PartitionId uploaded = {metadata_testing::TopicNumber(1), PartitionIndex(7)};
+  v1::TierPointer pointer;
+  pointer.set_owner(1);
+  pointer.set_end(42);
+  *request_.add_tiers() = ToTierRecord(uploaded, pointer);
   const absl::StatusOr<Batches> batches = Report();
   ASSERT_EQ(batches.status(), absl::OkStatus());
   Apply(*batches);
   const Topic& restored = *image_.FindTopic(metadata_testing::TopicNumber(1));
   ASSERT_EQ(restored.partitions.size(), 11'500u);
   EXPECT_EQ(restored.partitions[11'499].leader_epoch, restored.partitions[0].leader_epoch);
+  EXPECT_EQ(image_.bucket().RestoredEndOf(uploaded)->offset, Offset(42));
+  EXPECT_EQ(image_.bucket().RestoredEndOf(uploaded)->restore_epoch,
+            restored.partitions[0].leader_epoch);
+  for (const int32_t empty : {8, 20'000})
+    EXPECT_EQ(image_.bucket().RestoredEndOf({uploaded.topic, PartitionIndex(empty)})->offset,
+              Offset(0));
+}
+
+TEST_F(BucketChangesTest, TheRestoredEndsOfATopicAreInSnapshotsUntilItIsPurged) {
+  Apply({metadata_testing::BatchOf().Register(1).batch()});
+  Apply({metadata_testing::BatchOf().Fenced(1, 2, false).batch()});
+  request_.mutable_bucket()->set_owner(2);
+  const PartitionId id = {metadata_testing::TopicNumber(1), PartitionIndex(0)};
+  v1::TopicBackup& topic = *request_.mutable_backup()->add_topics();
+  topic.mutable_topic()->set_name("t");
+  topic.mutable_topic()->set_topic_id(id.topic.ToBytes());
+  topic.set_partitions(1);
+  topic.set_replication_factor(1);
+  Apply(*Report());
+  for (const bool exists : {true, false}) {
+    if (!exists) Apply({metadata_testing::BatchOf().RemoveTopic(id.topic).batch()});
+    const auto loaded = MetadataImage::FromProto(image_.ToProto(), image_.position());
+    ASSERT_EQ(loaded.status(), absl::OkStatus());
+    EXPECT_EQ(loaded->bucket().RestoredEndOf(id).has_value(), exists);
+  }
 }
 
 TEST_F(BucketChangesTest, AnInterruptedRestoreWritesNothingAndCanBeRepeated) {

@@ -103,9 +103,25 @@ absl::StatusOr<Batches> RestorePlan::Make(v1::BucketRecord bucket,
     builder.Add(std::move(record));
   }
   RETURN_IF_ERROR(Add(builder.Take()));
+  RETURN_IF_ERROR(AddRestoredEnds(backup, leader_epoch));
   bucket.set_is_restoring(false);
   RETURN_IF_ERROR(AddBucket(bucket));
   return std::move(batches_);
+}
+
+absl::Status RestorePlan::AddRestoredEnds(const v1::MetadataBackup& backup, int32_t leader_epoch) {
+  BatchBuilder builder(now_.wall);
+  for (const v1::TopicBackup& topic : backup.topics()) {
+    const TopicId id = TopicId::FromBytes(topic.topic().topic_id()).value_or(TopicId());
+    v1::MetadataRecord record;
+    v1::RestoredEndsRecord& restored = *record.mutable_restored_ends();
+    restored.set_topic_id(topic.topic().topic_id());
+    restored.set_restore_epoch(leader_epoch);
+    for (int32_t i = 0; i < topic.partitions(); ++i)
+      restored.add_ends(image_.bucket().PointerOf({id, PartitionIndex(i)}).end());
+    builder.Add(std::move(record));
+  }
+  return Add(builder.Take());
 }
 
 absl::Status RestorePlan::AddSettingsAndUsers(const v1::MetadataBackup& backup, Random& random) {

@@ -36,6 +36,7 @@ class RestorePlan {
   // Checks the batches on the copy of the metadata, and adds them to the result.
   absl::Status Add(Batches batches);
   absl::Status AddBucket(const v1::BucketRecord& bucket);
+  absl::Status AddRestoredEnds(const v1::MetadataBackup& backup, int32_t leader_epoch);
   absl::Status AddSettingsAndUsers(const v1::MetadataBackup& backup, Random& random);
   absl::Status AddAllTopics(const v1::MetadataBackup& backup, int32_t leader_epoch, Random& random);
   absl::Status AddTopics(const std::vector<const v1::TopicBackup*>& topics, int32_t leader_epoch,

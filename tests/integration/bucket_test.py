@@ -4,11 +4,12 @@ import glob
 import json
 import os
 import shutil
+import subprocess
 import tempfile
 import unittest
 
 import test_main
-from conclave_cluster import Cluster, files_of, run, wait_until
+from conclave_cluster import CONCLAVE, Cluster, files_of, run, wait_until
 
 TIERED = ("remote.storage.enable=true", "local.retention.bytes=0", "segment.bytes=4096")
 
@@ -69,6 +70,7 @@ class BucketTest(unittest.TestCase):
         self.wait_until_only_in_bucket(cluster, "t", 200)
         cluster.must("topic", "alter", "t", "--set", "remote.storage.enable=false")
         self.produce(cluster, "t", 200, 300)
+        self.assertIn("in the bucket below offset 200", cluster.must("topic", "describe", "t"))
         self.assertEqual(self.read(cluster, "t"), values(0, 300))
         kafka = ("kcat", "-b", cluster.description["kafka_bootstrap"], "-t", "t", "-C", "-e", "-q")
         self.assertEqual(run(*kafka).stdout.split(), values(0, 300))
@@ -177,7 +179,7 @@ class BucketTest(unittest.TestCase):
         new.close()
         self.assertEqual(self.read(self.start(restore=("--restore", "--yes")), "t"), values(0, 150))
 
-    def test_a_repeated_restore_lowers_the_offsets_of_an_undeleted_topic(self):
+    def test_groups_skip_no_new_records_after_a_restore(self):
         old = self.fill_for_restore()
         old.must("topic", "delete", "plain")
         old.must("bucket", "flush")
@@ -186,10 +188,29 @@ class BucketTest(unittest.TestCase):
         self.produce(new, "plain", 0, 15)
         self.produce(new, "t", 100, 105)
         self.assertEqual(new.must("consume", "t", "--group", "g", "--exit-at-end").split(), values(100, 105))
-        repeated = new.cli("bucket", "restore", self.url, "--yes")
-        self.assertIn("end: g on plain-0 from 10 to 0\n", repeated.stdout)
-        self.assertIn("the ACLs of this cluster have no effect", repeated.stderr)
         self.assertEqual(new.must("consume", "plain", "--group", "g", "--exit-at-end").split(), values(0, 15))
+        for node in ("controller-1", "broker-1"):
+            new.kill(node)
+            new.restart(node)
+        self.produce(new, "plain", 15, 20)
+        self.assertEqual(new.must("consume", "plain", "--group", "g", "--exit-at-end").split(), values(15, 20))
+        repeated = new.cli("bucket", "restore", self.url, "--yes")
+        self.assertIn("restored from this bucket already", repeated.stdout)
+        self.assertIn("the ACLs of this cluster have no effect", repeated.stderr)
+
+    def test_a_flush_waits_for_the_records_behind_an_open_transaction(self):
+        cluster = self.start()
+        self.create(cluster, "t")
+        command = [CONCLAVE, "--bootstrap", cluster.bootstrap, "produce", "t", "--atomic"]
+        with subprocess.Popen(command, stdin=subprocess.PIPE, text=True) as transaction:
+            print("open", file=transaction.stdin, flush=True)
+            wait_until(lambda: cluster.must("consume", "t", "--from-beginning", "--exit-at-end", "--uncommitted"),
+                       "the record is stored")
+            cluster.must("produce", "t", stdin="later")
+            self.assertNotEqual(cluster.cli("bucket", "flush", "--timeout", 3).returncode, 0)
+        self.assertEqual(transaction.returncode, 0)
+        cluster.must("bucket", "flush")
+        self.assertEqual(self.read(self.start(restore=("--restore", "--yes")), "t"), ["open", "later"])
 
     def test_a_rehearsal_changes_nothing(self):
         self.fill_for_restore().close()

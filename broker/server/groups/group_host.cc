@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "common/data/metadata/image.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::broker {
 
@@ -18,6 +19,9 @@ GroupHost::GroupHost(PartitionId id, group::CoordinatorConfig config, const Rand
   coordinator_.SetIsTopicDeleted([&replicas](TopicId topic_id) {
     const Topic* topic = replicas.image().FindTopic(topic_id);
     return topic != nullptr && topic->deletion.has_value();
+  });
+  coordinator_.SetRestoredEnds([&replicas](const PartitionId& partition) {
+    return replicas.image().bucket().RestoredEndOf(partition);
   });
   std::vector<group::GroupCoordinator::TopicChange> topics;
   for (const auto& [topic_id, topic] : replicas.image().topics()) {

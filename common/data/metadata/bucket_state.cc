@@ -24,8 +24,25 @@ void BucketState::ForEachTier(
   }
 }
 
+std::optional<RestoredEnd> BucketState::RestoredEndOf(const PartitionId& id) const {
+  const auto topic = restored_->find(id.topic);
+  if (topic == restored_->end()) return std::nullopt;
+  const v1::RestoredEndsRecord& record = topic->second.message;
+  const int32_t index = id.index.value();
+  return RestoredEnd{LeaderEpoch(record.restore_epoch()),
+                     Offset(index >= 0 && index < record.ends_size() ? record.ends(index) : 0)};
+}
+
+void BucketState::ForEachRestoredTopic(
+    const std::function<void(const v1::RestoredEndsRecord&)>& visit) const {
+  for (const auto& [topic, record] : *restored_) visit(record.message);
+}
+
 void BucketState::SetRecord(v1::BucketRecord record) {
-  if (record.id() != this->record().id()) tiers_ = {};
+  if (record.id() != this->record().id()) {
+    tiers_ = {};
+    restored_ = {};
+  }
   record_.Edit().message = std::move(record);
 }
 
@@ -34,6 +51,10 @@ void BucketState::SetPointer(const PartitionId& id, v1::TierPointer pointer) {
   const auto index = static_cast<size_t>(id.index.value());
   while (pointers.size() <= index) pointers.push_back({});
   pointers.Edit(index).message = std::move(pointer);
+}
+
+void BucketState::SetRestoredEnds(TopicId topic, v1::RestoredEndsRecord record) {
+  restored_.Edit()[topic].message = std::move(record);
 }
 
 void BucketState::PurgeTopic(TopicId topic) {

@@ -3,11 +3,13 @@
 
 #include <functional>
 #include <map>
+#include <optional>
 
 #include "common/base/types/ids.h"
 #include "common/data/metadata/copy_on_write.h"
 #include "common/data/metadata/copy_on_write_vector.h"
 #include "common/data/metadata/partition.h"
+#include "common/data/metadata/restored_end.h"
 #include "conclave/v1/metadata_records.pb.h"
 
 namespace conclave {
@@ -28,9 +30,15 @@ class BucketState {
   void ForEachTier(
       const std::function<void(const PartitionId&, const v1::TierPointer&)>& visit) const;
 
-  // Removes all pointers if the record is for another bucket.
+  // Returns nullopt unless a restore has created the topic.
+  std::optional<RestoredEnd> RestoredEndOf(const PartitionId& id) const;
+  void ForEachRestoredTopic(const std::function<void(const v1::RestoredEndsRecord&)>& visit) const;
+
+  // Removes all pointers and restored ends if the record is for another bucket.
   void SetRecord(v1::BucketRecord record);
   void SetPointer(const PartitionId& id, v1::TierPointer pointer);
+  void SetRestoredEnds(TopicId topic, v1::RestoredEndsRecord record);
+  void ForgetRestoredEnds(TopicId topic) { restored_.Edit().erase(topic); }
   // Removes the pointers of a topic, and notes that its objects must be deleted.
   void PurgeTopic(TopicId topic);
 
@@ -48,6 +56,7 @@ class BucketState {
 
   CopyOnWrite<Comparable<v1::BucketRecord>> record_;
   CopyOnWrite<std::map<TopicId, CopyOnWrite<Pointers>>> tiers_;
+  CopyOnWrite<std::map<TopicId, Comparable<v1::RestoredEndsRecord>>> restored_;
 };
 
 // Returns true if the change from `before` to `after` can change a PartitionTier.

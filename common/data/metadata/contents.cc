@@ -86,6 +86,8 @@ v1::MetadataImageProto MetadataContents::ToProto() const {
   bucket.ForEachTier([&proto](const PartitionId& id, const v1::TierPointer& pointer) {
     *proto.add_tiers() = ToTierRecord(id, pointer);
   });
+  bucket.ForEachRestoredTopic(
+      [&proto](const v1::RestoredEndsRecord& ends) { *proto.add_restored_ends() = ends; });
   proto.mutable_feature_level()->set_feature_level(feature_level);
   proto.mutable_feature_level()->set_required_level(required_level);
   proto.set_next_producer_id(next_producer_id.value());

@@ -68,6 +68,10 @@ absl::Status ForEachRecord(const v1::MetadataImageProto& proto, Visit visit) {
     *record.mutable_tier() = tier;
     RETURN_IF_ERROR(visit(record));
   }
+  for (const v1::RestoredEndsRecord& ends : proto.restored_ends()) {
+    *record.mutable_restored_ends() = ends;
+    RETURN_IF_ERROR(visit(record));
+  }
   if (proto.next_producer_id() != 0) {
     record.mutable_producer_ids()->set_next_producer_id(proto.next_producer_id());
     RETURN_IF_ERROR(visit(record));

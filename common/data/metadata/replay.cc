@@ -1,6 +1,7 @@
 #include "common/data/metadata/replay.h"
 
 #include <algorithm>
+#include <cstdint>
 #include <memory>
 #include <utility>
 
@@ -105,6 +106,8 @@ absl::Status MetadataReplay::Record(const v1::MetadataRecord& record) {
       return Replay(record.bucket());
     case v1::MetadataRecord::kTier:
       return Replay(record.tier());
+    case v1::MetadataRecord::kRestoredEnds:
+      return Replay(record.restored_ends());
     case v1::MetadataRecord::RECORD_NOT_SET:
       break;
   }
@@ -255,6 +258,17 @@ absl::Status MetadataReplay::Replay(const v1::TierRecord& record) {
   return absl::OkStatus();
 }
 
+absl::Status MetadataReplay::Replay(const v1::RestoredEndsRecord& record) {
+  const TopicId id = TopicId::FromBytes(record.topic_id()).value_or(TopicId());
+  if (!image_.bucket().is_set() || image_.FindTopic(id) == nullptr || record.restore_epoch() <= 0 ||
+      std::ranges::any_of(record.ends(), [](int64_t end) { return end < 0; })) {
+    return InvalidRecord(absl::StrCat("the restored ends of topic ", id.ToString(),
+                                      " are invalid, or the topic or the bucket does not exist"));
+  }
+  EditBucket().SetRestoredEnds(id, record);
+  return absl::OkStatus();
+}
+
 absl::Status MetadataReplay::Replay(const v1::ClusterRecord& record) {
   const auto id = ClusterId::FromBytes(record.cluster_id());
   if (!id || id->IsNone()) return InvalidRecord("the cluster id is invalid");
@@ -384,6 +398,7 @@ absl::Status MetadataReplay::Replay(const v1::RemoveTopicRecord& record) {
       TierModeOf(image_, *image_.FindTopic(*id)) != TierMode::kNone) {
     EditBucket().PurgeTopic(*id);
   }
+  if (image_.bucket().RestoredEndOf({*id, PartitionIndex(0)})) EditBucket().ForgetRestoredEnds(*id);
   auto topic = std::make_shared<Topic>(image_.TakeTopic(*id));
   delta_.TopicPurged(*id, topic->name);
   undo_.push_back([this, topic] { image_.PutTopic(std::move(*topic)); });

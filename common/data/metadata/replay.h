@@ -61,6 +61,7 @@ class MetadataReplay {
   absl::Status Replay(const v1::BalanceRecord& record);
   absl::Status Replay(const v1::BucketRecord& record);
   absl::Status Replay(const v1::TierRecord& record);
+  absl::Status Replay(const v1::RestoredEndsRecord& record);
   // Returns the state of the bucket for a change, which RollBack() undoes.
   BucketState& EditBucket();
   // Returns the security metadata for a change, which RollBack() undoes.

@@ -1,5 +1,6 @@
 #include "controller/core/health/describe.h"
 
+#include <cstdint>
 #include <map>
 #include <set>
 #include <string>
@@ -8,8 +9,10 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "common/base/error/error.h"
+#include "common/base/types/ids.h"
 #include "common/data/config/topic_config.h"
 #include "common/data/metadata/offsets_topic.h"
+#include "conclave/v1/metadata_records.pb.h"
 #include "controller/core/base/broker_names.h"
 #include "controller/core/base/unknown_topic.h"
 #include "controller/core/health/health.h"
@@ -63,8 +66,11 @@ void FillTopic(const MetadataImage& image, const Topic& topic, const ReplicaRepo
   out.set_name(topic.name);
   out.set_topic_id(topic.id.ToBytes());
   for (size_t i = 0; i < topic.partitions.size(); ++i) {
-    FillPartition(topic, PartitionIndex(static_cast<int32_t>(i)), topic.partitions[i], reports,
-                  *out.add_partitions());
+    const PartitionIndex index(static_cast<int32_t>(i));
+    v1::PartitionDescription& partition = *out.add_partitions();
+    FillPartition(topic, index, topic.partitions[i], reports, partition);
+    const v1::TierPointer& tier = image.bucket().PointerOf({topic.id, index});
+    if (tier.log_start() < tier.end()) partition.set_uploaded_end_offset(tier.end());
   }
   const size_t replicas =
       topic.partitions.empty() ? 1 : topic.partitions.front().ReplicasForMinIsr();

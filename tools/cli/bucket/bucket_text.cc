@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -73,15 +74,6 @@ std::string ListLine(const std::string& heading, std::vector<std::string> names)
   return absl::StrCat(heading, ": ", Printable(absl::StrJoin(names, ", ")), "\n");
 }
 
-std::string LoweredLine(const std::vector<LoweredOffset>& lowered) {
-  std::vector<std::string> groups;
-  for (const LoweredOffset& offset : lowered) {
-    groups.push_back(absl::StrCat(offset.group, " on ", offset.topic, "-", offset.partition,
-                                  " from ", offset.from, " to ", offset.to));
-  }
-  return ListLine("Committed offsets that were lowered to the restored end", groups);
-}
-
 std::string FindingsText(const v1::GetBucketResponse& status) {
   std::string text;
   for (const v1::HealthFinding& finding : status.findings()) {
@@ -145,8 +137,7 @@ Json BucketStatusJson(const v1::GetBucketResponse& status) {
           {"problems", problems}};
 }
 
-std::string RestoreText(const v1::SetBucketResponse& restored,
-                        const std::vector<LoweredOffset>& lowered, bool is_rehearsal) {
+std::string RestoreText(const v1::SetBucketResponse& restored, bool is_rehearsal) {
   std::vector<std::string> filled, empty, deleted, fewer, cut;
   for (const v1::RestoredTopic& topic : restored.topics()) {
     int64_t offsets = 0;
@@ -169,27 +160,21 @@ std::string RestoreText(const v1::SetBucketResponse& restored,
       ". The metadata is from ", IsoTimeText(restored.backup_unix_ms()), ".\n",
       ListLine("Topics with records", filled),
       ListLine("Topics without records in the bucket", empty),
-      ListLine("Deleted topics (after an undelete, repeat this command before clients use them)",
-               deleted),
+      ListLine("Deleted topics, which can be undeleted", deleted),
       ListLine("Topics with fewer replicas than before", fewer),
       ListLine("Partitions that may lack the last records of a committed transaction", cut),
-      LoweredLine(lowered),
       ListLine("Users that existed here already, and do not get their old passwords",
                {restored.kept_users().begin(), restored.kept_users().end()}),
       "Records that the old cluster had not uploaded are missing. Each partition ends at its own "
-      "last upload, so a "
-      "transaction may be present in some partitions only.\n",
+      "last upload, so a transaction may be present in some partitions only. A group that had "
+      "committed an offset beyond that end continues at the end.\n",
       is_rehearsal ? "This is a rehearsal: the cluster neither uploads nor deletes. Its reads fail "
                      "once the owner of the bucket has deleted what they need.\n"
                    : "This cluster owns the bucket now. The old cluster stops its uploads and "
                      "deletions by itself, so its credentials need not be revoked.\n");
 }
 
-std::string RepeatedRestoreText(const std::vector<LoweredOffset>& lowered) {
-  return "The cluster has been restored from this bucket already.\n" + LoweredLine(lowered);
-}
-
-Json RestoreJson(const v1::SetBucketResponse& restored, const std::vector<LoweredOffset>& lowered) {
+Json RestoreJson(const v1::SetBucketResponse& restored) {
   Json topics = Json::Array();
   for (const v1::RestoredTopic& topic : restored.topics()) {
     Json partitions = Json::Array();
@@ -207,18 +192,9 @@ Json RestoreJson(const v1::SetBucketResponse& restored, const std::vector<Lowere
   }
   Json users = Json::Array();
   for (const std::string& user : restored.kept_users()) users.Add(user);
-  Json offsets = Json::Array();
-  for (const LoweredOffset& offset : lowered) {
-    offsets.Add({{"group", offset.group},
-                 {"topic", offset.topic},
-                 {"partition", offset.partition},
-                 {"from", offset.from},
-                 {"to", offset.to}});
-  }
   return {{"source_cluster_id", IdText(restored.source_cluster_id())},
           {"backup_unix_ms", restored.backup_unix_ms()},
           {"topics", topics},
-          {"lowered_offsets", offsets},
           {"kept_users", users}};
 }
 

@@ -2,11 +2,9 @@
 #define CONCLAVE_TOOLS_CLI_BUCKET_BUCKET_TEXT_H_
 
 #include <string>
-#include <vector>
 
 #include "conclave/v1/bucket.pb.h"
 #include "tools/cli/base/json.h"
-#include "tools/cli/bucket/lowered_offsets.h"
 
 namespace conclave::tools {
 
@@ -15,10 +13,8 @@ std::string BucketStatusText(const v1::GetBucketResponse& status);
 Json BucketStatusJson(const v1::GetBucketResponse& status);
 
 // Describes what a restore has brought back, what is missing, and what may not be consistent.
-std::string RestoreText(const v1::SetBucketResponse& restored,
-                        const std::vector<LoweredOffset>& lowered, bool is_rehearsal);
-std::string RepeatedRestoreText(const std::vector<LoweredOffset>& lowered);
-Json RestoreJson(const v1::SetBucketResponse& restored, const std::vector<LoweredOffset>& lowered);
+std::string RestoreText(const v1::SetBucketResponse& restored, bool is_rehearsal);
+Json RestoreJson(const v1::SetBucketResponse& restored);
 
 }  // namespace conclave::tools
 

@@ -5,7 +5,6 @@
 #include <set>
 #include <string>
 #include <utility>
-#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
@@ -13,21 +12,16 @@
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/types/time.h"
-#include "common/data/metadata/history_mark.h"
-#include "common/data/metadata/topic_name.h"
 #include "conclave/v1/admin.pb.h"
 #include "conclave/v1/bucket.pb.h"
 #include "conclave/v1/errors.pb.h"
-#include "conclave/v1/group.pb.h"
 #include "conclave/v1/health.pb.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/confirmation.h"
 #include "tools/cli/base/json.h"
 #include "tools/cli/bucket/bucket_text.h"
 #include "tools/cli/bucket/commands.h"
-#include "tools/cli/bucket/lowered_offsets.h"
 #include "tools/cli/bucket/repeated_check.h"
-#include "tools/cli/bucket/restored_ends.h"
 #include "tools/cli/session/admin_session.h"
 #include "tools/cli/session/cluster_access.h"
 
@@ -68,74 +62,6 @@ absl::Status CheckLoaded(AdminSession& session) {
   return absl::OkStatus();
 }
 
-absl::Status LowerOffsetsOf(AdminSession& session, const std::string& name,
-                            const v1::SetBucketResponse& restored, int32_t first_new_epoch,
-                            std::vector<LoweredOffset>& done) {
-  ASSIGN_OR_RETURN(const v1::GroupDescription group, session.DescribeGroup(name));
-  RETURN_IF_ERROR(StatusFromError(group.error()));
-  const std::vector<LoweredOffset> lowered = FindOffsetsToLower(group, restored, first_new_epoch);
-  if (lowered.empty()) return absl::OkStatus();
-  if (!group.members().empty()) {
-    return MakeError(
-        v1::NOT_READY,
-        absl::StrCat(
-            "the offsets of group ", name,
-            " must be lowered. That is possible when the sessions of its members have ended"));
-  }
-  std::vector<v1::OffsetCommit> commits;
-  for (const LoweredOffset& offset : lowered) {
-    v1::OffsetCommit& commit = commits.emplace_back();
-    commit.set_topic(offset.topic);
-    commit.set_partition(offset.partition);
-    commit.set_offset(offset.to);
-    commit.set_leader_epoch(-1);
-  }
-  ASSIGN_OR_RETURN(const auto response, session.SetOffsets(name, std::move(commits)));
-  for (const v1::OffsetCommitResult& result : response.offsets())
-    RETURN_IF_ERROR(StatusFromError(result.error()));
-  done.insert(done.end(), lowered.begin(), lowered.end());
-  return absl::OkStatus();
-}
-
-// Groups show only the offsets of topics that the user may describe.
-absl::Status CheckSeesAll(const v1::SetBucketResponse& restored,
-                          const v1::DescribeTopicsResponse& topics) {
-  std::set<std::string> visible;
-  for (const auto& topic : topics.topics()) visible.insert(topic.name());
-  for (const v1::RestoredTopic& topic : restored.topics()) {
-    if (topic.is_deleted() || IsInternalTopicName(topic.name()) || visible.contains(topic.name()))
-      continue;
-    return MakeError(
-        v1::TOPIC_AUTHORIZATION_FAILED,
-        absl::StrCat(
-            "topic ", topic.name(),
-            " is restored, but this user may not describe it; use an administrator's login"));
-  }
-  return absl::OkStatus();
-}
-
-// `restored` is nullptr if an earlier command has begun the restore.
-absl::Status LowerOffsets(AdminSession& session, const v1::SetBucketResponse* restored,
-                          std::vector<LoweredOffset>& done) {
-  ASSIGN_OR_RETURN(const auto topics,
-                   session.Call(&client::AdminClient::DescribeTopics, v1::DescribeTopicsRequest()));
-  ASSIGN_OR_RETURN(const v1::SetBucketResponse ends,
-                   restored != nullptr ? *restored : FindRestoredEnds(session, topics));
-  RETURN_IF_ERROR(CheckSeesAll(ends, topics));
-  int32_t newest_epoch = 0;
-  for (const auto& topic : topics.topics()) {
-    for (const v1::PartitionDescription& partition : topic.partitions())
-      newest_epoch = std::max(newest_epoch, partition.leader_epoch());
-  }
-  ASSIGN_OR_RETURN(const auto groups, session.ListGroups({}));
-  if (!groups.failures.empty()) return groups.failures.begin()->second;
-  absl::Status result;
-  for (const v1::GroupListing& group : groups.response.groups())
-    result.Update(LowerOffsetsOf(session, group.group(), ends,
-                                 newest_epoch / kRecoveryEpochStep * kRecoveryEpochStep, done));
-  return result;
-}
-
 // The restored topics may be open to everybody, although they were protected before.
 absl::Status WarnIfInsecure(AdminSession& session) {
   ASSIGN_OR_RETURN(const auto health,
@@ -162,9 +88,9 @@ absl::StatusOr<std::optional<v1::SetBucketResponse>> BeginRestore(AdminSession& 
   request.set_url(options.url);
   request.set_purpose(options.is_rehearsal ? v1::SetBucketRequest::REHEARSAL
                                            : v1::SetBucketRequest::RESTORE);
-  std::cerr << "conclave: reading the backup in the bucket. If this command is interrupted, repeat "
-               "it before you start clients"
-            << std::endl;
+  std::cerr
+      << "conclave: reading the backup in the bucket. If this command is interrupted, repeat it"
+      << std::endl;
   ASSIGN_OR_RETURN(auto restored, session.Call(&client::AdminClient::SetBucket, request));
   return std::optional(std::move(restored));
 }
@@ -188,23 +114,21 @@ int RestoreFromBucket(const Globals& globals, const ClusterAccess& access,
   const v1::SetBucketResponse* restored = begun->has_value() ? &**begun : nullptr;
 
   AdminSession session(access, timeout);
-  std::vector<LoweredOffset> lowered;
   const absl::Status finished =
       RepeatUntilOk(globals.timeout_given ? timeout : kRestoreTimeout, [&] {
         RETURN_IF_ERROR(CheckLoaded(session));
-        RETURN_IF_ERROR(LowerOffsets(session, restored, lowered));
         return WarnIfInsecure(session);
       });
-  if (report != nullptr) *report = RestoreJson(begun->value_or(v1::SetBucketResponse()), lowered);
+  if (report != nullptr) *report = RestoreJson(begun->value_or(v1::SetBucketResponse()));
   if (!globals.json())
-    out << (restored != nullptr ? RestoreText(*restored, lowered, options.is_rehearsal)
-                                : RepeatedRestoreText(lowered))
+    out << (restored != nullptr ? RestoreText(*restored, options.is_rehearsal)
+                                : "The cluster has been restored from this bucket already.\n")
         << std::flush;
   if (finished.ok()) return kDone;
-  return Report(MakeError(ErrorCodeOf(finished),
-                          absl::StrCat(finished.message(),
-                                       ". The restore is not finished, and groups may skip new "
-                                       "records. Repeat this command before you start clients")));
+  return Report(
+      MakeError(ErrorCodeOf(finished),
+                absl::StrCat(finished.message(),
+                             ". The restore is not finished. Repeat this command to wait for it")));
 }
 
 }  // namespace conclave::tools

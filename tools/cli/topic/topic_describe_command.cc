@@ -67,6 +67,8 @@ Json ToJson(const v1::PartitionDescription& partition) {
       {"log_start_offset", offset(partition.has_log_start_offset(), partition.log_start_offset())},
       {"high_watermark", offset(partition.has_high_watermark(), partition.high_watermark())},
       {"log_end_offset", offset(partition.has_log_end_offset(), partition.log_end_offset())}};
+  if (partition.has_uploaded_end_offset())
+    json.Set("uploaded_end_offset", partition.uploaded_end_offset());
   if (partition.adding_size() > 0) json.Set("adding", ToJson(partition.adding()));
   if (partition.removing_size() > 0) json.Set("removing", ToJson(partition.removing()));
   if (partition.has_move()) json.Set("move", ToJson(partition.move()));
@@ -111,6 +113,10 @@ Row RowOf(const v1::PartitionDescription& p) {
   for (const v1::Replica& r : p.replicas()) {
     absl::StrAppend(&replicas, replicas.empty() ? "" : ",", r.broker_id());
   }
+  std::string note = PartitionNote(p);
+  if (p.has_uploaded_end_offset())
+    absl::StrAppend(&note, note.empty() ? "" : "; ", "in the bucket below offset ",
+                    p.uploaded_end_offset());
   return {std::to_string(p.partition()),
           p.leader() < 0 ? "none" : std::to_string(p.leader()),
           std::to_string(p.leader_epoch()),
@@ -119,7 +125,7 @@ Row RowOf(const v1::PartitionDescription& p) {
           Joined(p.elr()),
           offset(p.has_log_start_offset(), p.log_start_offset()),
           offset(p.has_high_watermark(), p.high_watermark()),
-          PartitionNote(p)};
+          note};
 }
 
 void PrintTopic(const v1::TopicDescription& topic) {

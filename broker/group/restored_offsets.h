@@ -1,0 +1,34 @@
+#ifndef CONCLAVE_BROKER_GROUP_RESTORED_OFFSETS_H_
+#define CONCLAVE_BROKER_GROUP_RESTORED_OFFSETS_H_
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "broker/group/image.h"
+#include "broker/group/record_writer.h"
+#include "broker/group/topic_view.h"
+#include "common/data/metadata/partition.h"
+
+namespace conclave::group {
+
+// Lowers the committed offsets that a restore from a bucket has brought back, if they are beyond
+// the restored end of their partition. New records get the offsets in between, and the group would
+// skip them (docs/decisions/0080-tiers-in-the-broker.md).
+class RestoredOffsets {
+ public:
+  // Changes the image that a coordinator is about to load, so that no client sees the old offsets,
+  // even if the coordinator cannot append. Returns a line for the broker's log for each such group.
+  std::vector<std::string> Lower(GroupImage& groups, const TopicView& topics);
+
+  // Writes the present values of the group's offsets that were lowered. A second restore needs them
+  // in the backup, because it does not know the ends of the first one.
+  void Store(RecordWriter& writer, const std::string& group) const;
+
+ private:
+  std::map<std::string, std::vector<PartitionId>> lowered_;
+};
+
+}  // namespace conclave::group
+
+#endif  // CONCLAVE_BROKER_GROUP_RESTORED_OFFSETS_H_
