@@ -1,12 +1,12 @@
 #include "broker/group/deleted_topics.h"
 
 #include <algorithm>
-#include <map>
 #include <optional>
 #include <set>
 #include <utility>
 #include <vector>
 
+#include "broker/group/kafka_members.h"
 #include "common/data/metadata/topic_name.h"
 
 namespace conclave::group {
@@ -19,18 +19,6 @@ bool ReadsAnyOf(const PresentMembers& members, const std::string& group,
   if (topics.empty()) return false;
   const std::optional<std::set<TopicId>> used = members.TopicsInUse(group);
   return !used || std::ranges::any_of(topics, [&](TopicId id) { return used->contains(id); });
-}
-
-// Native members commit by the id of the topic, so they can stay.
-void RemoveKafkaMembers(GroupRuntime& runtime, const PresentMembers& members,
-                        const std::string& group, Now now) {
-  if (members.AreClassic(group))
-    return members.classic()->RemoveAllMembers(group, kUndeletedReason, now);
-  std::map<std::string, std::string> reasons;
-  for (const auto& [id, member] : runtime.speculative().Find(group)->members) {
-    if (member.description->polls) reasons[id] = kUndeletedReason;
-  }
-  if (!reasons.empty()) runtime.RemoveMembers(group, reasons, now);
 }
 
 }  // namespace
@@ -55,8 +43,10 @@ void FollowDeletedTopics(GroupRuntime& runtime, const PresentMembers& members,
   }
   if (records.empty()) return;
   // The members must be removed before the offsets lose the mark of the deletion. Otherwise a new
-  // coordinator could miss the undelete.
-  if (ReadsAnyOf(members, name, undeleted)) RemoveKafkaMembers(runtime, members, name, now);
+  // coordinator could miss the undelete. Native members commit by the id of the topic, so they can
+  // stay.
+  if (ReadsAnyOf(members, name, undeleted))
+    RemoveKafkaMembers(runtime, members, name, kUndeletedReason, now);
   RecordWriter writer = runtime.NewWriter(now);
   for (GroupRecord& record : records) writer.Put(std::move(record));
   runtime.Finish(writer, {}, now);

@@ -177,6 +177,7 @@ void GroupCoordinator::UpdateAllGroups(Now now) {
   std::vector<std::string> groups;
   for (const auto& [name, group] : speculative().groups()) groups.push_back(name);
   for (const std::string& group : groups) {
+    restored_offsets_.Store(*this, members_, group, now);
     FollowDeletedTopics(*this, members_, group, now);
     UpdateGroup(group, now);
     if (members_.classic() != nullptr) members_.classic()->MaybeConvertToClassic(group, now);
@@ -186,7 +187,6 @@ void GroupCoordinator::UpdateAllGroups(Now now) {
 
 void GroupCoordinator::UpdateGroup(const std::string& group, Now now) {
   RecordWriter writer = NewWriter(now);
-  restored_offsets_.Store(writer, group);
   StartNewPartitionsAtZero(writer, group, topics_);
   std::vector<PartitionId> gone;
   for (const auto& [partition, offset] : speculative().Find(group)->offsets) {

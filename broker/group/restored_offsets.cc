@@ -1,11 +1,16 @@
 #include "broker/group/restored_offsets.h"
 
 #include <optional>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
+#include "broker/group/kafka_members.h"
+#include "broker/group/record_writer.h"
 #include "broker/group/records.h"
 #include "common/base/types/ids.h"
 #include "common/data/metadata/restored_end.h"
+#include "common/data/metadata/topic_name.h"
 
 namespace conclave::group {
 
@@ -23,7 +28,8 @@ std::vector<std::string> RestoredOffsets::Lower(GroupImage& groups, const TopicV
       lowered.leader_epoch = LeaderEpoch(-1);
       records.push_back(RecordOfOffset(name, partition, lowered));
       lowered_[name].push_back(partition);
-      absl::StrAppend(&changes, changes.empty() ? "" : ", ", stored.topic, "-",
+      absl::StrAppend(&changes, changes.empty() ? "" : ", ",
+                      absl::StripSuffix(stored.topic, NameWhileDeleted("")), "-",
                       partition.index.value(), " from ", stored.offset.value(), " to ",
                       end->offset.value());
     }
@@ -35,14 +41,25 @@ std::vector<std::string> RestoredOffsets::Lower(GroupImage& groups, const TopicV
   return lines;
 }
 
-void RestoredOffsets::Store(RecordWriter& writer, const std::string& name) const {
+void RestoredOffsets::Store(GroupRuntime& runtime, const PresentMembers& members,
+                            const std::string& name, Now now) const {
   const auto lowered = lowered_.find(name);
-  if (lowered == lowered_.end()) return;
+  const Group* group = runtime.speculative().Find(name);
+  if (lowered == lowered_.end() || group == nullptr) return;
+  std::vector<GroupRecord> records;
   for (const PartitionId& partition : lowered->second) {
-    const Group* group = writer.image().Find(name);
-    if (group != nullptr && group->offsets.contains(partition))
-      writer.Put(RecordOfOffset(name, partition, group->offsets.at(partition)));
+    const auto stored = group->offsets.find(partition);
+    const std::optional<RestoredEnd> end = runtime.topics().FindRestoredEnd(partition);
+    if (stored != group->offsets.end() &&
+        (!end || stored->second.restore_epoch != end->restore_epoch))
+      records.push_back(RecordOfOffset(name, partition, stored->second));
   }
+  if (records.empty()) return;
+  // The members must be removed first. A later coordinator finds nothing to lower.
+  RemoveKafkaMembers(runtime, members, name, "a restore has lowered its offsets", now);
+  RecordWriter writer = runtime.NewWriter(now);
+  for (GroupRecord& record : records) writer.Put(std::move(record));
+  runtime.Finish(writer, {}, now);
 }
 
 }  // namespace conclave::group

@@ -5,8 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "broker/group/group_runtime.h"
 #include "broker/group/image.h"
-#include "broker/group/record_writer.h"
+#include "broker/group/present_members.h"
 #include "broker/group/topic_view.h"
 #include "common/data/metadata/partition.h"
 
@@ -21,9 +22,13 @@ class RestoredOffsets {
   // even if the coordinator cannot append. Returns a line for the broker's log for each such group.
   std::vector<std::string> Lower(GroupImage& groups, const TopicView& topics);
 
-  // Writes the present values of the group's offsets that were lowered. A second restore needs them
-  // in the backup, because it does not know the ends of the first one.
-  void Store(RecordWriter& writer, const std::string& group) const;
+  // Writes the lowered offsets that the group has not replaced since. A second restore needs them
+  // in the backup, because it does not know the ends of the first one. Also removes Kafka's
+  // members, which may have survived the old cluster and would go on at their old positions. Native
+  // clients refuse a cluster with another id. Call this before the coordinator serves its first
+  // request, and after a failed append.
+  void Store(GroupRuntime& runtime, const PresentMembers& members, const std::string& group,
+             Now now) const;
 
  private:
   std::map<std::string, std::vector<PartitionId>> lowered_;

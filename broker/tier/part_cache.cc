@@ -36,6 +36,8 @@ Future<PartCache::Loaded<void>> PartCache::LoadAny(AnyPart part) {
 }
 
 bool PartCache::Prefetch(std::vector<AnyPart> parts) {
+  // The request still covers a known part between two others. That is cheaper than a second
+  // request.
   std::erase_if(parts, [this](const AnyPart& part) { return Has(part); });
   if (parts.empty()) return true;
   size_t weight = 0;

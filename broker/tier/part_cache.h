@@ -72,6 +72,7 @@ class PartCache {
   // Such parts use at most half of the memory, and are kept for at least 30 s.
   bool Prefetch(std::vector<AnyPart> parts);
 
+  size_t capacity_bytes() const { return capacity_bytes_; }
   size_t used_bytes() const { return used_bytes_; }
 
  private:

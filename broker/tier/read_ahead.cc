@@ -59,7 +59,9 @@ struct Prefetcher {
   const Manifest& manifest;
   Offset from;
   uint64_t bytes_left;
-  const uint64_t request_bytes = std::max<uint64_t>(1, bytes_left / kParallelRequests);
+  // A small cache must have room for all requests, too.
+  const uint64_t request_bytes = std::max<uint64_t>(
+      1, std::min<uint64_t>(bytes_left, manifest.cache().capacity_bytes() / 2) / kParallelRequests);
 };
 
 }  // namespace

@@ -198,6 +198,25 @@ class BucketTest(unittest.TestCase):
         self.assertIn("restored from this bucket already", repeated.stdout)
         self.assertIn("the ACLs of this cluster have no effect", repeated.stderr)
 
+    def test_a_restore_removes_the_members_that_are_beyond_its_end(self):
+        old = self.start()
+        self.create(old, "plain", [])
+        self.produce(old, "plain", 0, 10)
+        kcat = ["kcat", "-b", old.description["kafka_bootstrap"], "-q", "-X", "auto.offset.reset=earliest",
+                "-X", "auto.commit.interval.ms=100", "-X", "session.timeout.ms=300000", "-G", "g", "plain"]
+
+        def group(cluster):
+            found = json.loads(cluster.cli("--output", "json", "group", "describe", "g").stdout or "{}").get("groups")
+            return found and (len(found[0]["members"]), [it["committed"] for it in found[0]["offsets"]])
+
+        with subprocess.Popen(kcat, stdout=subprocess.DEVNULL) as consumer:
+            try:
+                wait_until(lambda: group(old) == (1, [10]), "the member has committed")
+            finally:
+                consumer.kill()
+        old.must("bucket", "flush")
+        self.assertEqual(group(self.start(restore=("--restore", "--yes"))), (0, [0]))
+
     def test_a_flush_waits_for_the_records_behind_an_open_transaction(self):
         cluster = self.start()
         self.create(cluster, "t")

@@ -62,6 +62,16 @@ absl::Status CheckLoaded(AdminSession& session) {
   return absl::OkStatus();
 }
 
+// Coordinators lower committed offsets when they have loaded them. A second restore needs the
+// result.
+absl::Status UploadLoweredOffsets(AdminSession& session) {
+  ASSIGN_OR_RETURN(const auto groups, session.ListGroups({}));
+  if (!groups.failures.empty()) return groups.failures.begin()->second;
+  v1::AlterBucketRequest request;
+  request.set_action(v1::AlterBucketRequest::FLUSH);
+  return session.Call(&client::AdminClient::AlterBucket, request).status();
+}
+
 // The restored topics may be open to everybody, although they were protected before.
 absl::Status WarnIfInsecure(AdminSession& session) {
   ASSIGN_OR_RETURN(const auto health,
@@ -117,6 +127,7 @@ int RestoreFromBucket(const Globals& globals, const ClusterAccess& access,
   const absl::Status finished =
       RepeatUntilOk(globals.timeout_given ? timeout : kRestoreTimeout, [&] {
         RETURN_IF_ERROR(CheckLoaded(session));
+        if (!options.is_rehearsal) RETURN_IF_ERROR(UploadLoweredOffsets(session));
         return WarnIfInsecure(session);
       });
   if (report != nullptr) *report = RestoreJson(begun->value_or(v1::SetBucketResponse()));
