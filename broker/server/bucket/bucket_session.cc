@@ -11,7 +11,9 @@
 namespace conclave::broker {
 namespace {
 
-constexpr size_t kWriteCacheBytes = size_t{32} << 20;
+// The cache for the manifests that leaders change and sweep has this fraction of the cache for
+// reads.
+constexpr size_t kWriteCacheDivisor = 8;
 
 const char* LabelOf(bucket::BucketRequest::Kind kind) {
   using enum bucket::BucketRequest::Kind;
@@ -71,7 +73,7 @@ BucketSession::BucketSession(std::unique_ptr<bucket::BucketConnection> connectio
       reads_(connection_->for_reads(), executor, random.Fork("reads"), {.max_running = 32}),
       deletions_(connection_->for_writes(), executor, random.Fork("deletions"), {.max_running = 8}),
       read_cache_(reads_, cache_bytes),
-      write_cache_(uploads_, kWriteCacheBytes) {}
+      write_cache_(uploads_, cache_bytes / kWriteCacheDivisor) {}
 
 void BucketSession::AddCounters(v1::BucketReport& report) const {
   for (const bucket::BucketClient* client : {&uploads_, &reads_, &deletions_}) {

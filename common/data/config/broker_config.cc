@@ -119,7 +119,8 @@ std::vector<SettingDefinition> WithBucketSettings(std::vector<SettingDefinition>
       OptionalPath("bucket.ca.file", "the system's authorities",
                    "A PEM file with the authorities that the broker trusts for the object store."),
       BytesSetting("bucket.cache.bytes", int64_t{256} << 20, int64_t{4} << 20, int64_t{1} << 40,
-                   "The memory for records that consumers read from the bucket."),
+                   "The memory for records that consumers read from the bucket. Uploads use an "
+                   "eighth more."),
       Live(SettingScope::kBrokers,
            BytesSetting(
                "bucket.upload.bytes", int64_t{64} << 20, 1024, int64_t{64} << 20,

@@ -41,6 +41,8 @@ class Node:
     def start(self):
         if self.role == "broker" and self._cluster.supports_bucket():
             self.settings["bucket.allowed"] = self._cluster.store.allowed
+            # A larger cache would fill during the whole soak, which looks like a leak.
+            self.settings["bucket.cache.bytes"] = "4MiB"
         config = self.directory / "conclave.toml"
         config.write_text("".join(f'"{key}" = {json.dumps(value, default=str)}\n'
                                   for key, value in self.settings.items()))

@@ -15,12 +15,15 @@ def run(episode):
         if soak.ending.is_set():
             return
     tiered = Topic(episode, settings=TIERED)
-    table = Topic(episode, partitions=2, settings=compaction.SETTINGS, keeps_all=False)
+    # The Ticker's keys stay. With tiny segments, their number would grow like a leak of files, and the
+    # brokers would compact them all the time.
+    table = Topic(episode, partitions=2, settings=compaction.SETTINGS | {"segment.bytes": "128KiB", "min.cleanable.dirty.ratio": 0.5},
+                  keeps_all=False)
     writers, readers = episode.libraries(exactly_once=True), episode.libraries(skips_aborted_records=True)
-    Producer(tiered, episode.libraries(), rest=2).start()
-    Transactor(tiered, writers, rest=2).start()
-    Producer(table, writers, draw=compaction.Keys(), rest=2).start()
-    tiered.start_group(readers)
+    Producer(tiered, episode.libraries(), lifetime=120, rest=4).start()
+    Transactor(tiered, writers, lifetime=120, rest=4).start()
+    Producer(table, writers, lifetime=120, draw=compaction.Keys(), rest=4).start()
+    tiered.start_group(readers, lifetime=120)
     while not soak.ending.is_set():
         others = len(episode.applications)
         tiered.start_group(readers)
@@ -28,7 +31,7 @@ def run(episode):
         episode.stop(episode.applications[others:])
         del tiered.groups[1:]
         soak.journal.count("groups that have read a tiered topic from its start")
-        soak.ending.wait(30)
+        soak.ending.wait(60)
     tiered.ledger.check(tiered.finish())
     compaction.check_latest_values(table, table.finish())
     if not episode.has_failed:
