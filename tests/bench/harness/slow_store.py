@@ -21,7 +21,7 @@ def _forward(source, destination, on_data):
     reader, writer = os.pipe()
     with contextlib.suppress(OSError):
         while size := os.splice(source.fileno(), writer, 1 << 20):
-            on_data(size)
+            on_data()
             while size:
                 size -= os.splice(reader, destination.fileno(), size)
     os.close(reader)
@@ -30,17 +30,12 @@ def _forward(source, destination, on_data):
         destination.shutdown(socket.SHUT_RDWR)
 
 
-def _serve(client, address, store):
+def _serve(client, address):
     """The first bytes after an answer begin the next request."""
     answered = threading.Event()
     answered.set()
 
-    def pace(size):
-        answered.set()
-        if store.connection_mb_per_s:
-            span(size / 1e6 / store.connection_mb_per_s)
-
-    def delay(_):
+    def delay():
         if answered.is_set():
             answered.clear()
             span(DELAY_S)
@@ -48,21 +43,20 @@ def _serve(client, address, store):
     with contextlib.suppress(OSError), client, socket.create_connection(address) as server:
         for each in (client, server):
             each.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        answers = threading.Thread(target=_forward, args=(server, client, pace), daemon=True)
+        answers = threading.Thread(target=_forward, args=(server, client, answered.set), daemon=True)
         answers.start()
         _forward(client, server, delay)
         answers.join()
 
 
-def _accept(listener, address, store):
+def _accept(listener, address):
     with contextlib.suppress(OSError):
         while True:
-            threading.Thread(target=_serve, args=(listener.accept()[0], address, store), daemon=True).start()
+            threading.Thread(target=_serve, args=(listener.accept()[0], address), daemon=True).start()
 
 
 class SlowStore:
     def __init__(self, directory, endpoint, secret):
-        self.connection_mb_per_s = None  # If it is set, it limits the answers on each connection.
         self._directory = Path(directory)
         self._endpoint, self.url = endpoint, f"s3://bench/cluster?endpoint={endpoint}"
         self._curl = ["/usr/bin/curl", "--silent", "--show-error", "--fail", "--noproxy", "*", "--user", f"bench:{secret}",
@@ -96,8 +90,8 @@ def slow_store(context):
             [program, "server", "--quiet", "--address", "%s:%d" % address, directory], stdout=subprocess.DEVNULL,
             env={**os.environ, "MINIO_ROOT_USER": "bench", "MINIO_ROOT_PASSWORD": secret, "MINIO_BROWSER": "off", "MINIO_UPDATE": "off"})
         try:
+            threading.Thread(target=_accept, args=(listener, address), daemon=True).start()
             store = SlowStore(directory, "http://%s:%d" % listener.getsockname(), secret)
-            threading.Thread(target=_accept, args=(listener, address, store), daemon=True).start()
             store.create_bucket()
             yield store
         finally:

@@ -12,7 +12,7 @@ from cluster import started
 from context import in_turns
 from parts.balance import await_rest
 from parts.neighbours import READERS, niced
-from processes import resident_mib
+from processes import end, resident_mib
 from slow_store import slow_store
 from waiting import span, wait_until
 
@@ -54,18 +54,6 @@ def _add_daily(context, name, requests, factor):
                     f"{name}: ")
 
 
-def _add_rates(cluster, store, topic, keys, size, prefix):
-    rates = []
-    for _ in range(3):
-        plain = store.download(keys, parallel=8)
-        begun = time.monotonic()
-        cluster.bench("read", "consume", "--topic", topic, "--bytes", size, "--no-verify")
-        rates.append((plain, size / 1e6 / (time.monotonic() - begun)))
-    plain, reader = map(statistics.median, zip(*rates))
-    cluster.context.add_all({"eight plain downloads, MB/s": plain, "one reader, MB/s": reader,
-                             "one reader, % of plain downloads": 100 * reader / plain}, prefix)
-
-
 def reads(context):
     """The topics are larger than the cache of a broker."""
     size = context.amount(1_500_000_000, 100_000_000)
@@ -74,13 +62,15 @@ def reads(context):
             others = store.record_keys()
             _fill(cluster, topic, partitions, size, copies=1)
             _empty_disks(cluster, topic)
-            keys = store.record_keys() - others
-            _add_rates(cluster, store, topic, keys, size, f"{partitions} partition(s): ")
-            if partitions == 1:
-                # Without a limit, the store, the broker and the reader compete for the processors.
-                store.connection_mb_per_s = 25
-                _add_rates(cluster, store, topic, keys, size, "25 MB/s for each connection: ")
-                store.connection_mb_per_s = None
+            rates = []
+            for _ in range(3):
+                plain = store.download(store.record_keys() - others, parallel=8)
+                begun = time.monotonic()
+                cluster.bench("read", "consume", "--topic", topic, "--bytes", size, "--no-verify")
+                rates.append((plain, size / 1e6 / (time.monotonic() - begun)))
+            plain, reader = map(statistics.median, zip(*rates))
+            context.add_all({"eight plain downloads, MB/s": plain, "one reader, MB/s": reader,
+                             "one reader, % of plain downloads": 100 * reader / plain}, f"{partitions} partition(s): ")
         _add_memory(cluster, size // 1024)
 
 
@@ -89,14 +79,20 @@ def _add_memory(cluster, records):
     cluster.restart_with("broker")
     pids = cluster.pids("broker").values()
     before = most = [resident_mib(pid) for pid in pids]
-    with contextlib.ExitStack() as stack:
+    readers = []
+    try:
         for reader in range(READERS):
             command = cluster.command("consume", "one", "--partition", 0, "--offset", reader * records // READERS, "--template", ".")
-            process = stack.enter_context(subprocess.Popen(niced(command), stdout=subprocess.DEVNULL))
-            stack.callback(process.kill)  # An orderly end takes seconds while the other readers run.
+            readers.append(subprocess.Popen(niced(command), stdout=subprocess.DEVNULL))
         for _ in range(cluster.context.amount(200, 30)):
             span(0.1)
             most = [max(mib, resident_mib(pid)) for mib, pid in zip(most, pids)]
+    finally:
+        # A reader needs seconds to end while the others still run.
+        for process in readers:
+            process.kill()
+        for process in readers:
+            end(process)
     cluster.context.add("100 readers: growth of a broker's memory, MiB", max(m - b for m, b in zip(most, before)))
 
 
