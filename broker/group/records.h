@@ -76,7 +76,8 @@ struct StoredOffset {
   // When the coordinator noticed that the group has members, but none of them reads this topic. The
   // offset expires one retention time later. A commit clears this field.
   std::optional<WallTime> unread_since = std::nullopt;
-  // The last restore of the topic before the commit; 0 if there was none. See RestoredEnd.
+  // Identifies the last restore from a bucket that the topic had before this offset was committed;
+  // 0 if it had none. See RestoredEnd.
   LeaderEpoch restore_epoch{0};
 
   friend bool operator==(const StoredOffset&, const StoredOffset&) = default;

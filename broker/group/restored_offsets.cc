@@ -55,7 +55,8 @@ void RestoredOffsets::Store(GroupRuntime& runtime, const PresentMembers& members
       records.push_back(RecordOfOffset(name, partition, stored->second));
   }
   if (records.empty()) return;
-  // The members must be removed first. A later coordinator finds nothing to lower.
+  // Remove the members before the offsets are stored. After that, a new coordinator would find no
+  // offset to lower, and would keep the members.
   RemoveKafkaMembers(runtime, members, name, "a restore has lowered its offsets", now);
   RecordWriter writer = runtime.NewWriter(now);
   for (GroupRecord& record : records) writer.Put(std::move(record));

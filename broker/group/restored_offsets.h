@@ -19,7 +19,7 @@ namespace conclave::group {
 class RestoredOffsets {
  public:
   // Changes the image that a coordinator is about to load, so that no client sees the old offsets,
-  // even if the coordinator cannot append. Returns a line for the broker's log for each such group.
+  // even if the coordinator cannot append. For each changed group, it returns a line for the log.
   std::vector<std::string> Lower(GroupImage& groups, const TopicView& topics);
 
   // Writes the lowered offsets that the group has not replaced since. A second restore needs them

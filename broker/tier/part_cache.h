@@ -109,7 +109,8 @@ class PartCache {
   void Start(Entry& entry, Bytes bytes);
   Future<Loaded<void>> Download(const AnyPart& part, Bytes first_attempt);
   void Finish(Entry& entry);
-  // `finish` resumes readers, which may change the cache. So it never runs inside this call.
+  // Calls `finish` when `future` is ready, but never before this method has returned. The reason is
+  // that `finish` resumes readers, which may change the cache.
   template <class T>
   void WhenReady(Future<T>& future, std::function<void()> finish) {
     if (future.is_ready()) return client_.executor().Post(lifetime_.Guard(std::move(finish)));

@@ -21,7 +21,8 @@ namespace {
 constexpr uint64_t kFirstReadAheadBytes = uint64_t{2} << 20;
 constexpr uint64_t kFullReadAheadBytes = uint64_t{32} << 20;
 
-// Copies a small part of the chunk, so that a slow client does not keep the whole chunk in memory.
+// Returns the batches of a chunk from the offset `from` on. If they are less than half of the
+// chunk, it copies them, so that a slow client does not keep the whole chunk in memory.
 log::LogRead TakeBatches(const Buffer& batches, Offset from, size_t max_bytes) {
   size_t begin = 0;
   size_t end = 0;
