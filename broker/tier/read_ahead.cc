@@ -35,7 +35,8 @@ struct Prefetcher {
     if (index == nullptr) return Request({part}, extent.record_bytes());
     const auto end = index->chunks().end();
     for (auto chunk = FirstEndingAfter(index->chunks(), from); chunk != end;) {
-      // The groups have fixed borders. Otherwise each later call would add only a single chunk.
+      // One request reads a group of chunks. The groups have fixed borders in the object. Otherwise
+      // a reader that advances by one chunk would request only one more chunk each time.
       const uint64_t group = chunk->position() / request_bytes;
       std::vector<AnyPart> chunks;
       uint64_t bytes = 0;

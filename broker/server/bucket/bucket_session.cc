@@ -11,8 +11,7 @@
 namespace conclave::broker {
 namespace {
 
-// The cache for the manifests that leaders change and sweep has this fraction of the cache for
-// reads.
+// Uploads and sweeps have their own cache. Its size is bucket.cache.bytes divided by this number.
 constexpr size_t kWriteCacheDivisor = 8;
 
 const char* LabelOf(bucket::BucketRequest::Kind kind) {

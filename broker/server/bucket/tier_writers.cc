@@ -58,7 +58,8 @@ Future<absl::StatusOr<int64_t>> TierWriters::Confirm(PartitionId id, TierAuthori
     if (!entry->is_busy && !entry->writer.HasUnconfirmedCommit())
       co_return entry->writer.pointer().generation();
   }
-  // No tier has the generation -1, so Change() only repeats the commit and runs no work.
+  // Change() first repeats an unanswered commit. It then runs new work only if the tier has the
+  // given generation, which is never -1.
   co_return co_await Change(id, authority, /*generation=*/-1, nullptr);
 }
 

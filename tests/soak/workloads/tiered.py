@@ -15,8 +15,8 @@ def run(episode):
         if soak.ending.is_set():
             return
     tiered = Topic(episode, settings=TIERED)
-    # The Ticker's keys stay. With tiny segments, their number would grow like a leak of files, and the
-    # brokers would compact them all the time.
+    # Compaction never removes the Ticker's records, because their keys are unique. With tiny segments, the number of
+    # files would grow like a leak, and the brokers would compact the topic all the time.
     table = Topic(episode, partitions=2, settings=compaction.SETTINGS | {"segment.bytes": "128KiB", "min.cleanable.dirty.ratio": 0.5},
                   keeps_all=False)
     writers, readers = episode.libraries(exactly_once=True), episode.libraries(skips_aborted_records=True)

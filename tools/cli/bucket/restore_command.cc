@@ -62,8 +62,8 @@ absl::Status CheckLoaded(AdminSession& session) {
   return absl::OkStatus();
 }
 
-// Coordinators lower committed offsets when they have loaded them. A second restore needs the
-// result.
+// Waits until the group coordinators have lowered the offsets that are beyond the restored ends,
+// and starts a flush. A second restore must find the lowered offsets in the bucket.
 absl::Status UploadLoweredOffsets(AdminSession& session) {
   ASSIGN_OR_RETURN(const auto groups, session.ListGroups({}));
   if (!groups.failures.empty()) return groups.failures.begin()->second;
