@@ -40,7 +40,7 @@ struct Reply {
                    v1::DescribeGroupsResponse, v1::ListGroupsResponse, v1::DeleteGroupResponse,
                    v1::DeleteOffsetsResponse, v1::ConsumerHeartbeatResponse, v1::JoinGroupResponse,
                    v1::SyncGroupResponse, v1::ClassicHeartbeatResponse, v1::LeaveGroupResponse,
-                   v1::EndGroupTransactionResponse>;
+                   v1::EndGroupTransactionResponse, v1::CopyOffsetsResponse>;
   RequestId request;
   absl::Status status;
   Response response;

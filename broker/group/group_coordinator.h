@@ -14,6 +14,7 @@
 #include "broker/coordinator/coordinator_runtime.h"
 #include "broker/group/classic_membership.h"
 #include "broker/group/consumer_membership.h"
+#include "broker/group/copied_offsets.h"
 #include "broker/group/group_cleaner.h"
 #include "broker/group/group_reader.h"
 #include "broker/group/group_runtime.h"
@@ -66,6 +67,8 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
   // changes. The coordinator drops the offsets of a topic only when it is purged.
   void TopicsChanged(const std::vector<TopicChange>& changes, const std::vector<TopicId>& purged,
                      Now now);
+  // See TopicView::SetLinks().
+  void SetLinks(const LinkState& links) { topics_.SetLinks(links); }
   // See TopicView::SetRestoredEnds(). Call this before Load().
   void SetRestoredEnds(TopicView::RestoredEndFinder find) {
     topics_.SetRestoredEnds(std::move(find));
@@ -85,6 +88,9 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
 
   void CommitOffsets(RequestId request, const v1::CommitOffsetsRequest& commit, Now now) {
     commits_.CommitOffsets(request, commit, now);
+  }
+  void CopyOffsets(RequestId request, const v1::CopyOffsetsRequest& copy, Now now) {
+    StoreCopiedOffsets(*this, members_, request, copy, now);
   }
   void FetchOffsets(RequestId request, const v1::FetchOffsetsRequest& fetch, Now now);
   void DescribeGroups(RequestId request, const v1::DescribeGroupsRequest& describe, Now now);

@@ -105,6 +105,7 @@ void OffsetCommits::StoreOffsets(RequestId request, const v1::CommitOffsetsReque
                         offset.metadata(), topic, now.wall};
     if (const auto restored = runtime_.topics().FindRestoredEnd(partition))
       stored.restore_epoch = restored->restore_epoch;
+    stored.moved_from_link = runtime_.topics().links().CopyingLinkOf(partition.topic);
     const Group* group = runtime_.speculative().Find(commit.group());
     if (transaction_number) {
       AddPendingOffset(writer, commit.group(),

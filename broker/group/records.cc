@@ -80,6 +80,7 @@ void StoreOffset(const StoredOffset& offset, v1::GroupOffsetValue& out) {
   out.set_metadata(offset.metadata);
   out.set_topic(offset.topic);
   out.set_restore_epoch(offset.restore_epoch.value());
+  out.set_moved_from_link(offset.moved_from_link);
   out.set_committed_unix_ms(offset.committed_at.unix_millis());
   if (offset.unread_since) out.set_unread_since_unix_ms(offset.unread_since->unix_millis());
 }
@@ -88,6 +89,7 @@ StoredOffset RestoreOffset(const v1::GroupOffsetValue& in) {
   StoredOffset offset{Offset(in.offset()), LeaderEpoch(in.leader_epoch()), in.metadata(),
                       in.topic(), WallTime::FromUnixMillis(in.committed_unix_ms())};
   offset.restore_epoch = LeaderEpoch(in.restore_epoch());
+  offset.moved_from_link = in.moved_from_link();
   if (in.has_unread_since_unix_ms())
     offset.unread_since = WallTime::FromUnixMillis(in.unread_since_unix_ms());
   return offset;

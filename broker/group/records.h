@@ -79,6 +79,8 @@ struct StoredOffset {
   // Identifies the last restore from a bucket that the topic had before this offset was committed;
   // 0 if it had none. See RestoredEnd.
   LeaderEpoch restore_epoch{0};
+  // The link that was copying the topic when a client committed this offset; otherwise 0.
+  uint64_t moved_from_link = 0;
 
   friend bool operator==(const StoredOffset&, const StoredOffset&) = default;
 };

@@ -45,6 +45,11 @@ bool MatchesAnyTopic(const std::string& pattern, const std::set<std::string>& to
   return std::ranges::any_of(topics, [&](const auto& topic) { return Includes(compiled, topic); });
 }
 
+const LinkState& TopicView::links() const {
+  static const LinkState& none = *new LinkState;
+  return links_ == nullptr ? none : *links_;
+}
+
 void TopicView::Set(const std::string& name, std::optional<TopicInfo> topic) {
   if (by_name_.contains(name) != topic.has_value()) matches_.clear();
   if (const auto before = by_name_.find(name); before != by_name_.end()) {

@@ -11,6 +11,7 @@
 
 #include "absl/status/status.h"
 #include "common/base/types/ids.h"
+#include "common/data/metadata/link_state.h"
 #include "common/data/metadata/partition.h"
 #include "common/data/metadata/restored_end.h"
 
@@ -55,6 +56,10 @@ class TopicView {
     return find_restored_end_ ? find_restored_end_(id) : std::nullopt;
   }
 
+  // `links` must outlive this object. Without this call, no topic has a link.
+  void SetLinks(const LinkState& links) { links_ = &links; }
+  const LinkState& links() const;
+
   // Returns nullptr if there is no such topic.
   const TopicInfo* Find(const std::string& name) const {
     const auto found = by_name_.find(name);
@@ -72,6 +77,7 @@ class TopicView {
  private:
   std::function<bool(TopicId)> is_deleted_;
   RestoredEndFinder find_restored_end_;
+  const LinkState* links_ = nullptr;
   std::map<std::string, TopicInfo> by_name_;
   std::map<TopicId, Named> by_id_;
   // The results of Matching() since the last topic was created or deleted.

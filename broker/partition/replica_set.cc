@@ -361,8 +361,21 @@ void ReplicaSet::ApplyPartition(const PartitionId& id) {
   replica->SetTier(PartitionTier::Of(image_, *topic, id.index));
   replica->SetConfig(ResolveTopicConfig(WithRequiredTopicConfigs(topic->name, topic->configs),
                                         partition->ReplicasForMinIsr()));
+  const v1::LinkRecord* link = image_.links().Find(image_.links().CopyingLinkOf(id.topic));
+  replica->SetLink(link == nullptr ? "" : link->name());
   // OnTruncated() applies the role afterwards.
-  if (!replica->is_truncating()) ApplyRole(*topic, *partition, *replica);
+  if (!replica->is_truncating() && !Rewind(*replica)) ApplyRole(*topic, *partition, *replica);
+}
+
+bool ReplicaSet::Rewind(Replica& replica) {
+  const v1::LinkRewind& rewind = image_.links().CopyOf(replica.id()).rewind();
+  if (!replica.MustRewind(Offset(rewind.offset()), LeaderEpoch(rewind.leader_epoch())))
+    return false;
+  receiver_.End(replica.id());
+  replica.EndRole();
+  replica.Rewind(Offset(rewind.offset()));
+  if (!replica.is_truncating()) postponed_rewinds_.insert(replica.id());
+  return true;
 }
 
 void ReplicaSet::OnLoadedFromTier(const PartitionId& id) {
@@ -547,6 +560,7 @@ void ReplicaSet::EverySecond() {
   if (!lease_.IsMetadataCurrent()) EndFollowerReads();
   if (run_state_.IsRunning() && has_roles_) {
     FreeUploadedSpace();
+    for (const PartitionId& id : std::exchange(postponed_rewinds_, {})) ApplyPartition(id);
     RetryFailedCreations();
     journal_.Update();
     producer_expiry_.Tick(environment_.executor.clock().Now());

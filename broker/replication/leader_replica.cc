@@ -70,6 +70,14 @@ bool LeaderReplica::IsReadyForHandover() const {
   });
 }
 
+bool LeaderReplica::IsFullyReplicated() const {
+  if (!HasMinimumIsr() || high_watermark_ < log_position_.end) return false;
+  return std::ranges::all_of(followers_, [this](const auto& entry) {
+    const std::optional<LogPosition>& copied = entry.second.acknowledged;
+    return !InIsr(entry.first) || (copied && Counted(*copied) >= log_position_.end);
+  });
+}
+
 void LeaderReplica::Appended(Offset end, MonotonicTime now) {
   last_seen_ = now;
   CHECK_GE(end, log_position_.end);

@@ -112,6 +112,9 @@ class LeaderReplica {
   void PrepareHandover(MonotonicTime now) { handover_until_ = now + kHandoverTime; }
   // Returns true if all replicas in the ISR have every acknowledged record.
   bool IsReadyForHandover() const;
+  // Returns true if the whole log is committed, the ISR has its minimum size, and each of its
+  // replicas has acknowledged the whole log in this leader epoch.
+  bool IsFullyReplicated() const;
 
   // --- Followers ---
 

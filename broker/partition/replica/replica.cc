@@ -9,6 +9,7 @@
 #include "broker/partition/replica/remembered_producers.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/data/metadata/link_state.h"
 #include "common/data/metadata/topic_name.h"
 #include "common/data/record/batch_check.h"
 #include "glog/logging.h"
@@ -132,6 +133,46 @@ void Replica::FreeUploadedSpace() {
 replication::FlushPolicy Replica::WantedFlushPolicy() const {
   return config_.acknowledge_unsynced ? replication::FlushPolicy::kReplicated
                                       : replication::FlushPolicy::kFsync;
+}
+
+// --- Links
+
+absl::Status Replica::CheckNotLinked() const {
+  return is_linked() ? LinkedTopicError(topic_, link_) : absl::OkStatus();
+}
+
+absl::Status Replica::AppendCopied(const Buffer& batch, const BatchHeader& header) {
+  CHECK(is_linked()) << name_;
+  CHECK_EQ(header.base_offset, log_->log_end()) << name_;
+  return AppendAsLeader(batch, header).status();
+}
+
+void Replica::RequestStart(Offset start) {
+  CHECK(leader_ != nullptr);
+  CHECK_LE(start, high_watermark());
+  if (tier_.LimitsDeletion()) {
+    requested_start_ = std::max(requested_start_, start);
+  } else {
+    RemoveBefore(start);
+  }
+}
+
+bool Replica::MustRewind(Offset offset, LeaderEpoch epoch) const {
+  // A log must continue the tier. The controller allows no rewind below the tier's end.
+  return log_->log_end() > offset && tier_.end() <= offset &&
+         log_->last_epoch() >= LeaderEpoch(0) && log_->last_epoch() < epoch;
+}
+
+void Replica::Rewind(Offset offset) {
+  CHECK(leader_ == nullptr && follower_ == nullptr && !is_truncating()) << name_;
+  if (clock_.Now() < next_rewind_at_) return;
+  LOG(WARNING) << name_ << ": sets the records from offset " << offset << " to " << log_->log_end()
+               << " aside, so that the log agrees with the source of its link";
+  const Offset first = std::max(offset, log_->log_start());
+  sync_schedule_.Truncated();
+  truncation_ =
+      PendingTruncation::Cut(offset, first < log_->log_end() ? std::optional(first) : std::nullopt);
+  is_rewinding_ = true;
 }
 
 // --- Role
@@ -267,6 +308,12 @@ void Replica::FailWaitingAppends(const absl::Status& why) {
 }
 
 absl::StatusOr<log::AppendResult> Replica::Append(const Buffer& batch, const BatchHeader& header) {
+  RETURN_IF_ERROR(CheckNotLinked());
+  return AppendAsLeader(batch, header);
+}
+
+absl::StatusOr<log::AppendResult> Replica::AppendAsLeader(const Buffer& batch,
+                                                          const BatchHeader& header) {
   CHECK(leader_ != nullptr);
   options_.space->AboutToWrite(batch.size());
   if (const absl::Status& space = options_.space->Check();
@@ -314,13 +361,7 @@ void Replica::ConfirmLeadership(Callback done) {
 }
 
 RemovalId Replica::RemoveRecords(Offset before, Callback done) {
-  CHECK(leader_ != nullptr);
-  CHECK_LE(before, high_watermark());
-  if (tier_.LimitsDeletion()) {
-    requested_start_ = std::max(requested_start_, before);
-  } else {
-    RemoveBefore(before);
-  }
+  RequestStart(before);
   return callbacks_.AddRemoval(before, std::move(done));
 }
 
@@ -330,6 +371,8 @@ void Replica::ApplyRetention() {
     return RemoveBefore(log_->RetentionStart(clock_.WallNow(), uploaded));
   }
   CHECK(leader_ != nullptr);
+  // The log start of a linked partition follows that of the source.
+  if (is_linked()) return;
   // An open transaction may have filled the disks, so that its marker cannot be replicated.
   // Retention must not wait for it then.
   const bool accepts_records = options_.space->Check().ok() && leader_->CheckAppendToAll().ok();
@@ -423,8 +466,14 @@ void Replica::FileChangeFinished(log::FileChange::Kind kind, const char* what,
 }
 
 void Replica::TruncationStepFinished(const absl::Status& result) {
-  if (!truncation_->FinishStep(result) && (follower_ != nullptr || resets_for_tier_)) return;
+  if (!truncation_->FinishStep(result) &&
+      (follower_ != nullptr || resets_for_tier_ || is_rewinding_))
+    return;
   truncation_.reset();
+  if (std::exchange(is_rewinding_, false) && !result.ok()) {
+    LOG(ERROR) << name_ << ": cannot rewind the log; the broker tries again: " << Describe(result);
+    next_rewind_at_ = clock_.Now() + Duration::Seconds(1);
+  }
   // Only committed records are uploaded.
   if (std::exchange(resets_for_tier_, false) && result.ok()) high_watermark_ = log_->log_end();
   // A damaged log is replaced as a whole.

@@ -202,6 +202,23 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   // Gives up the oldest segment if it is uploaded, because the disk is short of space.
   void FreeUploadedSpace();
 
+  // --- Links (docs/decisions/0081-links.md) ---
+
+  // Sets the name of the link that copies this partition; empty if there is none.
+  void SetLink(std::string name) { link_ = std::move(name); }
+  bool is_linked() const { return !link_.empty(); }
+  // Returns POLICY_VIOLATION if a link copies the partition, so that clients must not change it.
+  absl::Status CheckNotLinked() const;
+  // Like Append(), for a batch from the source. Its base offset must be the log end offset.
+  absl::Status AppendCopied(const Buffer& batch, const BatchHeader& header);
+  // Like RemoveRecords(), but nobody waits for the result.
+  void RequestStart(Offset start);
+  // Returns true if the log has records from before `epoch` at `offset` or later.
+  bool MustRewind(Offset offset, LeaderEpoch epoch) const;
+  // Begins to set the records from `offset` on aside, and to truncate the log. The replica must
+  // have no role. Does nothing during the first second after a failed attempt.
+  void Rewind(Offset offset);
+
   // --- Requests to the leader ---
   //
   // The callbacks run in ProcessPending(), once each, unless they are cancelled.
@@ -315,6 +332,7 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   }
   absl::Status Append(const Buffer& batches) override;
 
+  absl::StatusOr<log::AppendResult> AppendAsLeader(const Buffer& batch, const BatchHeader& header);
   bool PrepareLeaderAppend(const BatchHeader& header, size_t bytes);
   WallTime TakeAppendTime();
   void FailWaitingAppends(const absl::Status& why);
@@ -353,6 +371,7 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   const Clock& clock_;
   TopicConfig config_;
   PartitionTier tier_;
+  std::string link_;
 
   // Mutable, because reads are const but can find damage.
   mutable std::optional<log::LogDamage> damage_;
@@ -380,6 +399,9 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   std::optional<PendingTruncation> truncation_;
   // True if ResetForTier() has begun `truncation_`.
   bool resets_for_tier_ = false;
+  // True if Rewind() has begun `truncation_`.
+  bool is_rewinding_ = false;
+  MonotonicTime next_rewind_at_;
   WaitingAppends waiting_appends_;
   // The time with which the next append was prepared. The log decides by it when to start a
   // segment.

@@ -20,6 +20,7 @@ GroupHost::GroupHost(PartitionId id, group::CoordinatorConfig config, const Rand
     const Topic* topic = replicas.image().FindTopic(topic_id);
     return topic != nullptr && topic->deletion.has_value();
   });
+  coordinator_.SetLinks(replicas.image().links());
   coordinator_.SetRestoredEnds([&replicas](const PartitionId& partition) {
     return replicas.image().bucket().RestoredEndOf(partition);
   });

@@ -16,6 +16,7 @@
 #include "common/base/executor/future_group.h"
 #include "common/data/config/group_config.h"
 #include "common/network/rpc/group_methods.h"
+#include "common/network/rpc/link_methods.h"
 #include "common/network/rpc/transaction_methods.h"
 
 namespace conclave::broker {
@@ -410,6 +411,7 @@ void GroupService::AddMethods(MethodTable& table) {
   AddCall(table, group_methods::kClassicHeartbeat, &group::ClassicCoordinator::Heartbeat);
   AddCall(table, group_methods::kLeaveGroup, &group::ClassicCoordinator::LeaveGroup);
   AddCall(table, group_methods::kCommitOffsets, &group::GroupCoordinator::CommitOffsets);
+  AddCall(table, link_methods::kCopyOffsets, &group::GroupCoordinator::CopyOffsets);
   AddCall(table, group_methods::kFetchOffsets, &group::GroupCoordinator::FetchOffsets);
   AddCall(table, group_methods::kDeleteGroup, &group::GroupCoordinator::DeleteGroup);
   AddCall(table, group_methods::kDeleteOffsets, &group::GroupCoordinator::DeleteOffsets);

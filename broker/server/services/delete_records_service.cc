@@ -34,6 +34,7 @@ absl::Status CheckTopic(const MetadataImage& image, const Replica& replica) {
                                   "\" is an internal topic; the brokers delete its old records "
                                   "themselves. Nothing was deleted"));
   }
+  RETURN_IF_ERROR(replica.CheckNotLinked());
   const Topic* topic = image.FindTopic(replica.id().topic);
   const auto policy = topic->configs.find("cleanup.policy");
   if (policy != topic->configs.end() && policy->second == "compact") {

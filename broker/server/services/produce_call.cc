@@ -323,6 +323,7 @@ absl::Status ProduceCall::CheckTopicAndAcks(const Replica& replica) const {
     return MakeError(v1::INVALID_TOPIC, absl::StrCat("only the brokers write to topic \"", topic,
                                                      "\". Use another topic"));
   }
+  RETURN_IF_ERROR(replica.CheckNotLinked());
   if (!v1::Acks_IsValid(request_.acks())) {
     return MakeError(v1::INVALID_REQUIRED_ACKS,
                      absl::StrCat("the value ", static_cast<int>(request_.acks()),

@@ -125,9 +125,11 @@ std::optional<size_t> LedTier::Check() {
   const bool trusts_settings =
       elected_.replicas.lease().Holds(replica) &&
       elected_.replicas.image().FindVisibleTopic(elected_.id.topic) != nullptr;
+  // The log start of a linked partition follows that of the source.
   const tier::Retention limits =
-      trusts_settings ? RetentionOf(replica.config(), facts_, elected_.executor.clock().WallNow())
-                      : tier::Retention();
+      trusts_settings && !replica.is_linked()
+          ? RetentionOf(replica.config(), facts_, elected_.executor.clock().WallNow())
+          : tier::Retention();
   const uint64_t waiting_bytes = WaitingBytes(replica);
   step_ = NextTierStep(tier, facts_, limits, IsUploadDue(replica, waiting_bytes), prefers_upload_);
   if (step_.kind == TierStep::Kind::kNothing) {

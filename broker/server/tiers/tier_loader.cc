@@ -6,12 +6,12 @@
 
 #include "broker/partition/replica/pending_replicas.h"
 #include "broker/replication/types.h"
-#include "broker/server/bucket/task_host.h"
 #include "broker/server/bucket/tier_reads.h"
 #include "broker/tier/tier_reader.h"
 #include "common/base/error/coroutine_macros.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/base/executor/task_host.h"
 #include "common/base/types/time.h"
 #include "common/data/metadata/partition_tier.h"
 #include "common/data/record/batch_header.h"

@@ -14,7 +14,8 @@ void AppendMarker(Replica& leader, const TransactionMarker& marker, LeaderEpoch 
   const auto prepare = [batch, is_needed = std::move(is_needed)](
                            const Replica& replica) -> absl::StatusOr<PreparedAppend> {
     RETURN_IF_ERROR(replica.leader()->CheckAppendToAll());
-    if (is_needed(replica)) return batch;
+    // A link that takes a topic over sets the records of open transactions aside.
+    if (!replica.is_linked() && is_needed(replica)) return batch;
     return log::AppendResult{replica.reader().end(), replica.reader().end()};
   };
   const auto on_appended = [done](const absl::StatusOr<AppendedBatch>& appended) {

@@ -41,7 +41,7 @@ void OrphanFinder::Start() {
 std::map<ProducerId, OrphanFinder::Places> OrphanFinder::FindOpen() const {
   std::map<ProducerId, Places> open;
   replicas_.partitions().ForEachReplica([&open](const Replica& replica) {
-    if (replica.leader() == nullptr) return;
+    if (replica.leader() == nullptr || replica.is_linked()) return;
     for (const auto& [producer, transaction] : replica.log().transactions().contents().open) {
       open[producer].partitions.emplace(replica.id(), transaction.first_offset);
     }

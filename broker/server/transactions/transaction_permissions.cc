@@ -23,6 +23,7 @@ absl::StatusOr<PartitionId> ResolveWritable(const v1::TransactionPartition& aske
   ASSIGN_OR_RETURN(const PartitionId id,
                    ResolvePartition(image, {asked.topic(), asked.topic_id(), asked.partition()}));
   const std::string& name = image.FindTopic(id.topic)->name;
+  RETURN_IF_ERROR(image.links().CheckNotLinked(id.topic, name));
   if (!IsInternalTopicName(name)) return id;
   return MakeError(v1::TOPIC_AUTHORIZATION_FAILED,
                    absl::StrCat("only the brokers write to topic \"", name, "\""));

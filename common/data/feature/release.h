@@ -27,6 +27,8 @@ inline constexpr FeatureLevel kUndeleteLevel = 4;
 inline constexpr FeatureLevel kContactLeaseLevel = 4;
 // This level adds the objects that hold the records of partitions in a bucket.
 inline constexpr FeatureLevel kTierLevel = 4;
+// This level adds links, which copy topics from another cluster.
+inline constexpr FeatureLevel kLinkLevel = 4;
 // Only programs that are built for tests support this level. It includes all real ones.
 inline constexpr FeatureLevel kTestLevel = 1000;
 

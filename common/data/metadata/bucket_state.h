@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "common/base/types/ids.h"
+#include "common/data/metadata/comparable.h"
 #include "common/data/metadata/copy_on_write.h"
 #include "common/data/metadata/copy_on_write_vector.h"
 #include "common/data/metadata/partition.h"
@@ -45,13 +46,6 @@ class BucketState {
   friend bool operator==(const BucketState&, const BucketState&) = default;
 
  private:
-  template <class Message>
-  struct Comparable {
-    Message message;
-    bool operator==(const Comparable& other) const {
-      return message.SerializeAsString() == other.message.SerializeAsString();
-    }
-  };
   using Pointers = CopyOnWriteVector<Comparable<v1::TierPointer>>;
 
   CopyOnWrite<Comparable<v1::BucketRecord>> record_;

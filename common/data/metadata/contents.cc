@@ -88,6 +88,7 @@ v1::MetadataImageProto MetadataContents::ToProto() const {
   });
   bucket.ForEachRestoredTopic(
       [&proto](const v1::RestoredEndsRecord& ends) { *proto.add_restored_ends() = ends; });
+  for (v1::MetadataRecord& record : links.ToRecords()) *proto.add_links() = std::move(record);
   proto.mutable_feature_level()->set_feature_level(feature_level);
   proto.mutable_feature_level()->set_required_level(required_level);
   proto.set_next_producer_id(next_producer_id.value());

@@ -12,6 +12,7 @@
 #include "common/data/metadata/bucket_state.h"
 #include "common/data/metadata/copy_on_write.h"
 #include "common/data/metadata/history_mark.h"
+#include "common/data/metadata/link_state.h"
 #include "common/data/metadata/purged_topics.h"
 #include "common/data/metadata/security_metadata.h"
 #include "common/data/metadata/topic.h"
@@ -43,6 +44,7 @@ struct MetadataContents {
   SecurityMetadata security;
   CopyOnWrite<BalanceState> balance;
   BucketState bucket;
+  LinkState links;
   FeatureLevel feature_level = kFirstLevel;
   FeatureLevel required_level = kFirstLevel;
 

@@ -89,6 +89,8 @@ MetadataDelta DeltaBetween(const MetadataImage& before, const MetadataImage& aft
     if (old == nullptr) delta.TopicCreated(id, topic->name);
     if (old != nullptr && old->name != topic->name) delta.TopicRenamed(id, old->name);
     CompareTopics(old, *topic, delta);
+    if (before.links().CopyingLinkOf(id) != after.links().CopyingLinkOf(id))
+      delta.topic_configs.insert(id);
   }
   delta.bucket_changed = ChangesTiers(before.bucket().record(), after.bucket().record()) ||
                          BucketOwnerOf(before) != BucketOwnerOf(after);

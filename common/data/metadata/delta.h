@@ -28,7 +28,8 @@ struct MetadataDelta {
   std::map<TopicId, std::string> purged_topics;
   // Partitions that were created or changed.
   std::set<PartitionId> partitions;
-  // Topics whose settings in effect have changed, also through a default of the cluster.
+  // Topics whose settings in effect have changed, also through a default of the cluster. This
+  // includes topics that a link has begun or ceased to copy.
   std::set<TopicId> topic_configs;
   // Brokers with changed settings. "" stands for the settings of the cluster.
   std::set<std::string> broker_configs;

@@ -20,6 +20,7 @@
 #include "common/data/metadata/copy_on_write.h"
 #include "common/data/metadata/delta.h"
 #include "common/data/metadata/history_mark.h"
+#include "common/data/metadata/link_state.h"
 #include "common/data/metadata/partition.h"
 #include "common/data/metadata/position.h"
 #include "common/data/metadata/purged_topics.h"
@@ -92,6 +93,7 @@ class MetadataImage {
   const SecurityMetadata& security() const { return contents_.security; }
   const BalanceState& balance() const { return *contents_.balance; }
   const BucketState& bucket() const { return contents_.bucket; }
+  const LinkState& links() const { return contents_.links; }
   // Nodes may write everything up to feature_level(). All nodes must support required_level(),
   // which is greater between the two steps of an upgrade.
   FeatureLevel feature_level() const { return contents_.feature_level; }

@@ -72,6 +72,7 @@ absl::Status ForEachRecord(const v1::MetadataImageProto& proto, Visit visit) {
     *record.mutable_restored_ends() = ends;
     RETURN_IF_ERROR(visit(record));
   }
+  for (const v1::MetadataRecord& of_link : proto.links()) RETURN_IF_ERROR(visit(of_link));
   if (proto.next_producer_id() != 0) {
     record.mutable_producer_ids()->set_next_producer_id(proto.next_producer_id());
     RETURN_IF_ERROR(visit(record));

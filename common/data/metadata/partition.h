@@ -135,6 +135,14 @@ v1::PartitionRecord ToRecord(const PartitionId& id, const Partition& partition);
 // only if these have not changed.
 v1::PartitionChangeRecord ToChangeRecord(const PartitionId& id, const Partition& partition);
 
+// Returns the partition that a message names with its fields `topic_id` and `partition`. An invalid
+// topic id becomes the id that no topic has.
+template <class Message>
+PartitionId PartitionIdIn(const Message& message) {
+  return {TopicId::FromBytes(message.topic_id()).value_or(TopicId()),
+          PartitionIndex(message.partition())};
+}
+
 // Returns the record for the change from `before` to `after`: a PartitionChangeRecord if that is
 // enough, otherwise a PartitionRecord.
 v1::MetadataRecord RecordOfChange(const PartitionId& id, const Partition& before,

@@ -108,6 +108,14 @@ absl::Status MetadataReplay::Record(const v1::MetadataRecord& record) {
       return Replay(record.tier());
     case v1::MetadataRecord::kRestoredEnds:
       return Replay(record.restored_ends());
+    case v1::MetadataRecord::kLink:
+      return Replay(record.link());
+    case v1::MetadataRecord::kLinkedTopic:
+      return Replay(record.linked_topic());
+    case v1::MetadataRecord::kLinkedPartition:
+      return Replay(record.linked_partition());
+    case v1::MetadataRecord::kCopiedAcl:
+      return Replay(record.copied_acl());
     case v1::MetadataRecord::RECORD_NOT_SET:
       break;
   }
@@ -161,6 +169,7 @@ void MetadataReplay::RollBack() {
   undo_.clear();
   has_edited_security_ = false;
   has_edited_bucket_ = false;
+  has_edited_links_ = false;
   delta_ = MetadataDelta();
 }
 
@@ -185,6 +194,7 @@ absl::Status MetadataReplay::Replay(const v1::User& record) {
 absl::Status MetadataReplay::Replay(const v1::AclRecord& record) {
   const absl::Status valid = CheckAcl(record.acl());
   if (!valid.ok()) return InvalidRecord(std::string(valid.message()));
+  if (record.removed()) EditLinks().ForgetAcl(record.acl());
   AclSet& acls = EditSecurity().acls.Edit();
   if (record.removed() ? acls.Remove(record.acl()) : acls.Add(record.acl()))
     return absl::OkStatus();
@@ -266,6 +276,60 @@ absl::Status MetadataReplay::Replay(const v1::RestoredEndsRecord& record) {
                                       " are invalid, or the topic or the bucket does not exist"));
   }
   EditBucket().SetRestoredEnds(id, record);
+  return absl::OkStatus();
+}
+
+LinkState& MetadataReplay::EditLinks() {
+  LinkState& links = image_.contents_.links;
+  if (!std::exchange(has_edited_links_, true)) {
+    undo_.push_back([&links, before = links] { links = before; });
+  }
+  return links;
+}
+
+absl::Status MetadataReplay::Replay(const v1::LinkRecord& record) {
+  const v1::LinkRecord* named = image_.links().Find(record.name());
+  if (record.id() == 0 || record.name().empty() || record.bootstrap().empty() ||
+      (named != nullptr && named->id() != record.id())) {
+    return InvalidRecord("a link is incomplete, or has the name of another link");
+  }
+  if (record.removed()) {
+    for (const TopicId topic : image_.links().TopicsOf(record.id())) {
+      if (image_.links().CopyingLinkOf(topic) != 0) delta_.topic_configs.insert(topic);
+    }
+  }
+  EditLinks().SetLink(record);
+  return absl::OkStatus();
+}
+
+absl::Status MetadataReplay::Replay(const v1::LinkedTopicRecord& record) {
+  const TopicId id = TopicId::FromBytes(record.topic_id()).value_or(TopicId());
+  const Topic* topic = image_.FindVisibleTopic(id);
+  if (topic == nullptr) return UnknownTopic(record.topic_id());
+  if (IsInternalTopicName(topic->name) || image_.links().Find(record.link_id()) == nullptr)
+    return InvalidRecord("topic " + topic->name + " is internal, or its link does not exist");
+  EditLinks().SetTopic(id, record);
+  delta_.topic_configs.insert(id);
+  return absl::OkStatus();
+}
+
+absl::Status MetadataReplay::Replay(const v1::LinkedPartitionRecord& record) {
+  const PartitionId id = PartitionIdIn(record);
+  if (image_.FindPartition(id) == nullptr || image_.links().FindTopic(id.topic) == nullptr ||
+      record.version() <= 0 || record.begin_offset() < 0 || record.rewind().offset() < 0) {
+    return InvalidRecord(absl::StrCat("the copy of partition ", ToString(id),
+                                      " is invalid, or no link has this partition"));
+  }
+  EditLinks().SetPartition(id, record);
+  return absl::OkStatus();
+}
+
+absl::Status MetadataReplay::Replay(const v1::CopiedAclRecord& record) {
+  if (image_.links().Find(record.link_id()) == nullptr || !CheckAcl(record.acl()).ok() ||
+      !image_.security().acls->Contains(record.acl())) {
+    return InvalidRecord("a copied ACL or its link does not exist");
+  }
+  EditLinks().AddAcl(record.link_id(), record.acl());
   return absl::OkStatus();
 }
 
@@ -386,6 +450,7 @@ absl::Status MetadataReplay::ReplayTopicChange(const v1::TopicRecord& record) {
   undo_.push_back([this, id = *id, name = topic->name, deletion = topic->deletion] {
     image_.RenameTopic(id, name, deletion);
   });
+  EditLinks().ForgetTopic(*id);
   delta_.TopicRenamed(*id, topic->name);
   image_.RenameTopic(*id, NameIn(record), DeletionIn(record));
   return absl::OkStatus();
@@ -399,6 +464,7 @@ absl::Status MetadataReplay::Replay(const v1::RemoveTopicRecord& record) {
     EditBucket().PurgeTopic(*id);
   }
   if (image_.bucket().RestoredEndOf({*id, PartitionIndex(0)})) EditBucket().ForgetRestoredEnds(*id);
+  EditLinks().ForgetTopic(*id);
   auto topic = std::make_shared<Topic>(image_.TakeTopic(*id));
   delta_.TopicPurged(*id, topic->name);
   undo_.push_back([this, topic] { image_.PutTopic(std::move(*topic)); });

@@ -62,6 +62,12 @@ class MetadataReplay {
   absl::Status Replay(const v1::BucketRecord& record);
   absl::Status Replay(const v1::TierRecord& record);
   absl::Status Replay(const v1::RestoredEndsRecord& record);
+  absl::Status Replay(const v1::LinkRecord& record);
+  absl::Status Replay(const v1::LinkedTopicRecord& record);
+  absl::Status Replay(const v1::LinkedPartitionRecord& record);
+  absl::Status Replay(const v1::CopiedAclRecord& record);
+  // Returns the state of the links for a change, which RollBack() undoes.
+  LinkState& EditLinks();
   // Returns the state of the bucket for a change, which RollBack() undoes.
   BucketState& EditBucket();
   // Returns the security metadata for a change, which RollBack() undoes.
@@ -79,6 +85,7 @@ class MetadataReplay {
   std::vector<std::function<void()>> undo_;
   bool has_edited_security_ = false;
   bool has_edited_bucket_ = false;
+  bool has_edited_links_ = false;
 };
 
 }  // namespace conclave

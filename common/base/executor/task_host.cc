@@ -1,8 +1,8 @@
-#include "broker/server/bucket/task_host.h"
+#include "common/base/executor/task_host.h"
 
 #include <utility>
 
-namespace conclave::broker {
+namespace conclave {
 
 TaskHost::Id TaskHost::Post(Start start) {
   const Id id = ++last_id_;
@@ -30,4 +30,4 @@ Future<bool> Delay(Executor& executor, Duration delay) {
   return passed.future();
 }
 
-}  // namespace conclave::broker
+}  // namespace conclave

@@ -1,4 +1,4 @@
-#include "broker/server/bucket/task_host.h"
+#include "common/base/executor/task_host.h"
 
 #include <vector>
 
@@ -9,7 +9,7 @@
 #include "common/testing/sim/sim_scheduler.h"
 #include "gtest/gtest.h"
 
-namespace conclave::broker {
+namespace conclave {
 namespace {
 
 TEST(TaskHostTest, OwnsCoroutinesUntilTheyEndOrAreCancelled) {
@@ -35,4 +35,4 @@ TEST(TaskHostTest, OwnsCoroutinesUntilTheyEndOrAreCancelled) {
 }
 
 }  // namespace
-}  // namespace conclave::broker
+}  // namespace conclave

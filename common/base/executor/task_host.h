@@ -1,5 +1,5 @@
-#ifndef CONCLAVE_BROKER_SERVER_BUCKET_TASK_HOST_H_
-#define CONCLAVE_BROKER_SERVER_BUCKET_TASK_HOST_H_
+#ifndef CONCLAVE_COMMON_BASE_EXECUTOR_TASK_HOST_H_
+#define CONCLAVE_COMMON_BASE_EXECUTOR_TASK_HOST_H_
 
 #include <atomic>
 #include <cstddef>
@@ -11,7 +11,7 @@
 #include "common/base/executor/future.h"
 #include "common/base/types/time.h"
 
-namespace conclave::broker {
+namespace conclave {
 
 // Runs coroutines on one executor, and owns them until they end.
 //
@@ -46,6 +46,6 @@ class TaskHost {
 // Returns a future that becomes ready after `delay`. Use it on `executor`.
 Future<bool> Delay(Executor& executor, Duration delay);
 
-}  // namespace conclave::broker
+}  // namespace conclave
 
-#endif  // CONCLAVE_BROKER_SERVER_BUCKET_TASK_HOST_H_
+#endif  // CONCLAVE_COMMON_BASE_EXECUTOR_TASK_HOST_H_

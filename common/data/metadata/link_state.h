@@ -1,0 +1,87 @@
+#ifndef CONCLAVE_COMMON_DATA_METADATA_LINK_STATE_H_
+#define CONCLAVE_COMMON_DATA_METADATA_LINK_STATE_H_
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/strong_int.h"
+#include "common/data/metadata/acl_set.h"
+#include "common/data/metadata/comparable.h"
+#include "common/data/metadata/copy_on_write.h"
+#include "common/data/metadata/partition.h"
+#include "conclave/v1/link_records.pb.h"
+#include "conclave/v1/metadata_records.pb.h"
+#include "conclave/v1/security_records.pb.h"
+
+namespace conclave {
+
+// What the metadata says about the links of the cluster, and about the topics that they copy
+// (docs/decisions/0081-links.md). Copies are cheap, and follow the rules of CopyOnWrite. Returned
+// pointers and references are valid until the next change.
+class LinkState {
+ public:
+  bool empty() const { return links_->empty(); }
+  // Returns the links in the order of their ids.
+  std::vector<const v1::LinkRecord*> All() const;
+  // These functions return nullptr if there is no such link.
+  const v1::LinkRecord* Find(uint64_t id) const;
+  const v1::LinkRecord* Find(const std::string& name) const;
+  // Returns RESOURCE_NOT_FOUND if there is no such link.
+  absl::StatusOr<const v1::LinkRecord*> Get(const std::string& name) const;
+
+  // Returns the topics that a link copies or has promoted.
+  std::vector<TopicId> TopicsOf(uint64_t link) const;
+  // Returns nullptr unless a link copies the topic or has promoted it.
+  const v1::LinkedTopicRecord* FindTopic(TopicId topic) const;
+  // Returns the id of the link that copies the topic; 0 if producers may write to the topic.
+  uint64_t CopyingLinkOf(TopicId topic) const;
+  // Returns LinkedTopicError() if a link copies the topic.
+  absl::Status CheckNotLinked(TopicId topic, const std::string& name) const;
+  // Returns an empty record, whose version is 0, if nothing is stored for the partition.
+  const v1::LinkedPartitionRecord& CopyOf(const PartitionId& id) const;
+  // Returns the ACLs that a link has created. The link must exist.
+  const AclSet& AclsOf(uint64_t link) const { return *links_->at(link).acls; }
+
+  // Returns the records from which a replay builds this state.
+  std::vector<v1::MetadataRecord> ToRecords() const;
+
+  void SetLink(const v1::LinkRecord& record);
+  // If the topic had another link, its partitions begin again in the first state.
+  void SetTopic(TopicId topic, const v1::LinkedTopicRecord& record);
+  void SetPartition(const PartitionId& id, const v1::LinkedPartitionRecord& record);
+  void ForgetTopic(TopicId topic);
+  void AddAcl(uint64_t link, const v1::Acl& acl) { links_.Edit().at(link).acls.Edit().Add(acl); }
+  void ForgetAcl(const v1::Acl& acl);
+
+  friend bool operator==(const LinkState&, const LinkState&) = default;
+
+ private:
+  struct Link {
+    Comparable<v1::LinkRecord> record;
+    CopyOnWrite<AclSet> acls;
+    friend bool operator==(const Link&, const Link&) = default;
+  };
+  struct LinkedTopic {
+    Comparable<v1::LinkedTopicRecord> record;
+    std::map<PartitionIndex, Comparable<v1::LinkedPartitionRecord>> partitions;
+    friend bool operator==(const LinkedTopic&, const LinkedTopic&) = default;
+  };
+
+  CopyOnWrite<std::map<uint64_t, Link>> links_;
+  CopyOnWrite<std::map<TopicId, CopyOnWrite<LinkedTopic>>> topics_;
+};
+
+// Returns the POLICY_VIOLATION for a client that tries to change a topic which a link copies.
+absl::Status LinkedTopicError(const std::string& topic, const std::string& link);
+
+// Returns true if a partition in this state waits for an operator.
+bool IsStopped(v1::CopyState state);
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_DATA_METADATA_LINK_STATE_H_
