@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_BROKER_LINK_CONNECTION_SOURCE_NETWORK_H_
 #define CONCLAVE_BROKER_LINK_CONNECTION_SOURCE_NETWORK_H_
 
+#include <cstdint>
 #include <memory>
 #include <string>
 
@@ -22,6 +23,10 @@ class SourceNetwork {
   // called on `executor`, in later tasks. If the connection fails, OnClosed() gets the reason.
   virtual std::unique_ptr<Stream> Connect(const std::string& endpoint, const v1::LinkLogin& login,
                                           Executor& executor, StreamHandler* handler) = 0;
+
+  // Returns how many bytes a stream of this network has received, including those of an incomplete
+  // frame. A network that delivers only whole frames returns 0. Call it on the stream's executor.
+  virtual uint64_t ReceivedBytes(const Stream&) const { return 0; }
 };
 
 }  // namespace conclave::link

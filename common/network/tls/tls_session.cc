@@ -56,7 +56,23 @@ TlsSession::TlsSession(int socket, std::shared_ptr<TlsFiles> files)
   SSL_set_accept_state(ssl_);
 }
 
+TlsSession::TlsSession(int socket, ssl_ctx_st* context, const std::string& server_name)
+    : socket_(socket), ssl_(SSL_new(context)) {
+  CHECK(ssl_ != nullptr) << TakeOpenSslError();
+  SSL_set_bio(ssl_, BIO_new_socket(socket, BIO_NOCLOSE), NewAppendingBio(unsent_));
+  if (!server_name.empty()) SSL_set_tlsext_host_name(ssl_, server_name.c_str());
+  SSL_set_connect_state(ssl_);
+}
+
 TlsSession::~TlsSession() { SSL_free(ssl_); }
+
+bool TlsSession::is_established() const { return SSL_is_init_finished(ssl_) == 1; }
+
+bool TlsSession::has_peer_certificate() const { return SSL_get0_peer_certificate(ssl_) != nullptr; }
+
+bool TlsSession::has_refused_certificate() const {
+  return SSL_get_verify_result(ssl_) != X509_V_OK;
+}
 
 void TlsSession::UseLargeReads() { SSL_set_default_read_buffer_len(ssl_, kLargeReadBytes); }
 
@@ -64,7 +80,7 @@ absl::StatusOr<size_t> TlsSession::Read(std::span<char> into) {
   ERR_clear_error();
   size_t size = 0;
   if (SSL_read_ex(ssl_, into.data(), into.size(), &size) == 1) {
-    if (!proof_.is_encrypted) IdentifyClient();
+    if (files_ && !proof_.is_encrypted) IdentifyClient();
     return size;
   }
   const int error = SSL_get_error(ssl_, 0);
@@ -81,8 +97,8 @@ absl::Status TlsSession::ReadError(int error) {
   if (const auto result = SSL_get_verify_result(ssl_); result != X509_V_OK) {
     absl::StrAppend(&reason, ": ", X509_verify_cert_error_string(result));
   }
-  if (!proof_.is_encrypted) ReportHandshakeFailure(PeerOf(socket_), reason);
-  // The alert tells the client the reason, if it is still there.
+  if (files_ && !proof_.is_encrypted) ReportHandshakeFailure(PeerOf(socket_), reason);
+  // The alert tells the peer the reason, if it is still there.
   Flush().IgnoreError();
   return absl::UnavailableError("TLS has failed: " + reason);
 }

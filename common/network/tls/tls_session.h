@@ -12,29 +12,33 @@
 #include "common/network/tls/tls_files.h"
 #include "common/network/transport/peer_proof.h"
 
+struct ssl_ctx_st;
 struct ssl_st;
 
 namespace conclave {
 
-// The server's end of TLS on a non-blocking socket, which must outlive it. A client may show a
+// One end of TLS on a non-blocking socket, which must outlive it. A client may show a
 // certificate; if it does, the certificate must be valid. Not thread-safe.
 class TlsSession {
  public:
-  // `files` must have a certificate.
+  // Creates the server's end. `files` must have a certificate.
   TlsSession(int socket, std::shared_ptr<TlsFiles> files);
+  // Creates the client's end. `context` decides how the server is verified. The session sends
+  // `server_name` unless it is empty. The first Read() starts the handshake.
+  TlsSession(int socket, ssl_ctx_st* context, const std::string& server_name);
   ~TlsSession();
   TlsSession(const TlsSession&) = delete;
   TlsSession& operator=(const TlsSession&) = delete;
 
   // Continues the handshake, and decrypts bytes into `into`. Returns 0 if the socket has no more
-  // bytes for now, CANCELLED if the client has closed the connection, and UNAVAILABLE for other
+  // bytes for now, CANCELLED if the peer has closed the connection, and UNAVAILABLE for other
   // errors. The handshake may leave unsent bytes.
   absl::StatusOr<size_t> Read(std::span<char> into);
   // Makes reads faster at the cost of more memory.
   void UseLargeReads();
 
-  // Encrypts bytes, and keeps them until Flush() has sent them. Call it only after Read() has
-  // returned bytes. Returns UNAVAILABLE if the session is broken.
+  // Encrypts bytes, and keeps them until Flush() has sent them. Call it only if
+  // is_established(). Returns UNAVAILABLE if the session is broken.
   absl::Status Write(std::string_view bytes);
   // Makes room for the records of this many bytes, so that Write() need not move earlier ones.
   void Reserve(size_t bytes) { unsent_.reserve(unsent_.size() + bytes + bytes / 64 + 64); }
@@ -44,7 +48,12 @@ class TlsSession {
   absl::Status Flush();
   size_t unsent_bytes() const { return unsent_.size() - sent_; }
 
-  // It is complete as soon as Read() has returned bytes.
+  // These report how far the handshake has come.
+  bool is_established() const;
+  bool has_peer_certificate() const;
+  bool has_refused_certificate() const;
+
+  // At the server's end, it is complete as soon as Read() has returned bytes.
   const PeerProof& proof() const { return proof_; }
 
  private:
@@ -52,6 +61,7 @@ class TlsSession {
   void IdentifyClient();
 
   const int socket_;
+  // It is nullptr at the client's end.
   const std::shared_ptr<TlsFiles> files_;
   ssl_st* const ssl_;
   // OpenSSL appends its records here, so that one system call sends many of them.

@@ -25,6 +25,8 @@ const unsigned char* Input(std::string_view bytes) {
 }
 unsigned char* Output(std::string& bytes) { return reinterpret_cast<unsigned char*>(bytes.data()); }
 
+}  // namespace
+
 v1::NewPassword HashWithSalt(v1::ScramMechanism mechanism, std::string_view password,
                              const std::string& salt, int32_t iterations) {
   std::string salted = EmptyDigest(mechanism);
@@ -38,8 +40,6 @@ v1::NewPassword HashWithSalt(v1::ScramMechanism mechanism, std::string_view pass
   hashed.set_salted_password(salted);
   return hashed;
 }
-
-}  // namespace
 
 const char* MechanismName(v1::ScramMechanism mechanism) {
   return mechanism == v1::SCRAM_MECHANISM_SHA_512 ? "SCRAM-SHA-512" : "SCRAM-SHA-256";

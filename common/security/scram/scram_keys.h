@@ -19,6 +19,9 @@ const char* MechanismName(v1::ScramMechanism mechanism);
 
 // Hashes a password with a new random salt, for AlterUsers. This takes a few milliseconds.
 v1::NewPassword HashPassword(v1::ScramMechanism mechanism, std::string_view password);
+// Hashes a password with the salt that a server has sent. `iterations` must be positive.
+v1::NewPassword HashWithSalt(v1::ScramMechanism mechanism, std::string_view password,
+                             const std::string& salt, int32_t iterations);
 // Returns what the metadata stores of a password.
 v1::ScramCredential CredentialOf(const v1::NewPassword& password);
 // Returns true if `password` is the one of `credential`. This takes a few milliseconds.
