@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "common/network/tls/private_key.h"
 #include "common/network/tls/testing/test_certificates.h"
 
 namespace conclave::link {
