@@ -22,6 +22,7 @@
 #include "tools/cli/console/commands.h"
 #include "tools/cli/consume/commands.h"
 #include "tools/cli/group/commands.h"
+#include "tools/cli/link/commands.h"
 #include "tools/cli/node/commands.h"
 #include "tools/cli/produce/commands.h"
 #include "tools/cli/quorum/commands.h"
@@ -88,6 +89,7 @@ int main(int argc, char** argv) {
   AddBrokerCommands(root, globals, run);
   AddBalanceCommands(root, globals, run);
   AddBucketCommands(root, globals, run);
+  AddLinkCommands(root, globals, run);
   AddQuorumCommands(root, globals, run);
   AddUserCommands(root, globals, run);
   AddAclCommands(root, globals, run);

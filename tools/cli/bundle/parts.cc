@@ -129,6 +129,7 @@ void AddClusterParts(AdminSession& session, Collector& collector) {
   add("quorum.json", &client::AdminClient::DescribeQuorum, v1::DescribeQuorumRequest());
   add("topics.json", &client::AdminClient::DescribeTopics, v1::DescribeTopicsRequest());
   add("balancer.json", &client::AdminClient::GetBalance, v1::GetBalanceRequest());
+  add("links.json", &client::LinkAdmin::Get, v1::GetLinksRequest());
   add("settings.json", &client::AdminClient::DescribeSettings, v1::DescribeSettingsRequest());
   add("clients.json", &client::AdminClient::ListClients, v1::ListClientsRequest());
   add("quotas.json", &client::AdminClient::DescribeQuotas, v1::DescribeQuotasRequest());

@@ -14,6 +14,9 @@ AdminSession::AdminSession(ClusterAccess access, Duration timeout)
   groups_ = std::make_unique<client::GroupAdmin>(
       client::GroupAdmin::Options{.bootstrap = access_.bootstrap, .timeout = timeout}, *transport_,
       executor_, Random(EntropySeed()));
+  links_ = std::make_unique<client::LinkAdmin>(
+      client::LinkAdmin::Options{.bootstrap = access_.bootstrap, .timeout = timeout}, *transport_,
+      executor_, Random(EntropySeed()));
   transactions_ = std::make_unique<client::TransactionAdmin>(
       client::TransactionAdmin::Options{.bootstrap = access_.bootstrap, .timeout = timeout},
       *transport_, executor_, Random(EntropySeed()));
@@ -70,6 +73,7 @@ AdminSession::~AdminSession() {
   std::promise<void> gone;
   executor_.Post([&] {
     transactions_.reset();
+    links_.reset();
     groups_.reset();
     client_.reset();
     gone.set_value();

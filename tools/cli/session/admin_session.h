@@ -4,11 +4,13 @@
 #include <future>
 #include <memory>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
 #include "absl/status/statusor.h"
 #include "client/admin/admin_client.h"
+#include "client/admin/link_admin.h"
 #include "client/group/group_admin.h"
 #include "client/transaction/transaction_admin.h"
 #include "common/base/clock/system_clock.h"
@@ -27,23 +29,14 @@ class AdminSession {
 
   const ClusterAccess& access() const { return access_; }
 
-  template <class Request, class Response>
-  absl::StatusOr<Response> Call(
-      void (client::AdminClient::*method)(Request, client::AdminClient::Done<Response>),
-      Request request) {
+  // Calls a method of AdminClient, LinkAdmin or TransactionAdmin.
+  template <class Client, class Request, class Response>
+  absl::StatusOr<Response> Call(void (Client::*method)(Request,
+                                                       client::AdminClient::Done<Response>),
+                                Request request) {
+    Client& client = std::get<Client&>(std::tie(*client_, *links_, *transactions_));
     std::promise<absl::StatusOr<Response>> answer;
-    ((*client_).*method)(std::move(request), [&answer](absl::StatusOr<Response> response) {
-      answer.set_value(std::move(response));
-    });
-    return answer.get_future().get();
-  }
-
-  template <class Request, class Response>
-  absl::StatusOr<Response> Call(
-      void (client::TransactionAdmin::*method)(Request, client::TransactionAdmin::Done<Response>),
-      Request request) {
-    std::promise<absl::StatusOr<Response>> answer;
-    ((*transactions_).*method)(std::move(request), [&answer](absl::StatusOr<Response> response) {
+    (client.*method)(std::move(request), [&answer](absl::StatusOr<Response> response) {
       answer.set_value(std::move(response));
     });
     return answer.get_future().get();
@@ -64,6 +57,7 @@ class AdminSession {
   std::unique_ptr<GrpcTransport> transport_;
   std::unique_ptr<client::AdminClient> client_;
   std::unique_ptr<client::GroupAdmin> groups_;
+  std::unique_ptr<client::LinkAdmin> links_;
   std::unique_ptr<client::TransactionAdmin> transactions_;
 };
 
