@@ -27,7 +27,8 @@ class TroubleTest(BrowserTest):
     def test_1_a_new_cluster_explains_its_empty_views(self):
         for path, text in [("", "There are no partitions yet."), ("topics", "No topics yet"), ("groups", "No consumer groups yet"),
                            ("transactions", "No transaction is open"), ("balancer", "No replica is moving"),
-                           ("bucket", "The cluster has no bucket"), ("users", "No users yet"), ("acls", "No ACLs yet")]:
+                           ("bucket", "The cluster has no bucket"), ("links", "The cluster has no links"),
+                           ("users", "No users yet"), ("acls", "No ACLs yet")]:
             self.visit("/" + path)
             self.page.expect(text)
             self.page.screenshot("empty-" + (path or "overview"))
@@ -124,6 +125,24 @@ class TroubleTest(BrowserTest):
             cluster.cli("bucket", "flush", "--timeout", 1)
             self.page.expect("Broker 1 cannot use the bucket.")
             self.page.screenshot("bucket")
+
+    def test_8_a_link_shows_its_progress_and_its_lost_source(self):
+        with Cluster(controllers=1, brokers=1, shards=None) as source:
+            source.must("topic", "create", "copied")
+            source.must("produce", "copied", stdin="one\ntwo\n")
+            source.must("offsets", "set", "billing", "copied", "--to", "end")
+            self.cluster.must("link", "create", "old", "--from", source.description["kafka_bootstrap"])
+            self.visit("/links")
+            self.page.expect_row("copied", "Copying")
+            self.page.expect_row("billing", "Same offsets")
+            self.page.wait(lambda: self.page.texts("[role=progressbar][aria-valuenow='100']"), "the bar is full")
+            self.page.screenshot("links")
+        self.page.expect_row("copied", "Failing")
+        self.page.expect("use the source's broker at")
+        self.page.screenshot("trouble-links")
+        self.cluster.must("link", "promote", "old", "--force", "--yes")
+        self.page.expect_row("copied", "Promoted")
+        self.cluster.must("link", "delete", "old")
 
 
 if __name__ == "__main__":

@@ -1,5 +1,6 @@
 #include "tools/console/api/methods.h"
 
+#include "client/admin/link_admin.h"
 #include "client/admin/security_requests.h"
 #include "client/group/group_admin.h"
 #include "client/transaction/transaction_admin.h"
@@ -18,6 +19,7 @@ namespace {
 
 using client::AdminClient;
 using client::GroupAdmin;
+using client::LinkAdmin;
 using client::TransactionAdmin;
 
 enum Effect { kRead, kChange };
@@ -102,6 +104,13 @@ absl::StatusOr<v1::AbortTransactionResponse> AbortTransaction(
       });
 }
 
+absl::StatusOr<v1::GetLinksResponse> GetLinks(ClusterConnection& cluster,
+                                              const v1::GetLinksRequest& request) {
+  return cluster.AwaitNew<LinkAdmin, v1::GetLinksResponse>(
+      LinkAdmin::Options{{}, kReadTimeout, kReadTimeout},
+      [&](LinkAdmin& admin, auto done) { admin.Get(request, std::move(done)); });
+}
+
 // Creates the user if it does not exist. Only a hash of the password goes to the cluster.
 absl::StatusOr<v1::AlterUsersResponse> SetPassword(ClusterConnection& cluster,
                                                    const v1::console::LoginRequest& login) {
@@ -127,6 +136,7 @@ const std::map<std::string, ApiMethod>& ApiMethods() {
       {"AlterBalance", From(kChange, &AdminClient::AlterBalance)},
 
       {"GetBucket", From(kRead, &AdminClient::GetBucket)},
+      {"GetLinks", From(kRead, &GetLinks)},
       {"DescribeSettings", From(kRead, &AdminClient::DescribeSettings)},
       {"AlterBrokerConfigs", From(kChange, &AdminClient::AlterBrokerConfigs)},
 

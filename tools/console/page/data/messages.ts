@@ -194,6 +194,30 @@ export interface BucketStatus {
   findings: Finding[];
 }
 
+export interface LinkProgress {
+  sourceOffsets: Int64;
+  lag: Int64;
+  lagMs: Int64;
+  bytesPerSecond: number;
+  remainingMs?: Int64;
+  unknownPartitions: number;
+}
+export interface LinkedTopic {
+  name: string;
+  state: "COPYING" | "STARTING" | "FAILING" | "PAUSED" | "STOPPED" | "PROMOTED";
+  progress?: LinkProgress;
+  partitions: { partition: number; problem: string }[];
+}
+export type LinkedGroup = { name: string; hasMembersAtSource: boolean; hasMoved: boolean; differingPartitions: number };
+export interface LinkStatus {
+  link: { name: string; bootstrap: string[]; isFinished: boolean };
+  topics: LinkedTopic[];
+  progress?: LinkProgress;
+  sync?: { problem: string; omissions: string[]; groups: LinkedGroup[] };
+  copiedAcls: number;
+  findings: Finding[];
+}
+
 export type User = { name: string; credentials: { mechanism: string }[] };
 export interface Acl {
   resourceType: string;

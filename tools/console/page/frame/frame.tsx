@@ -10,7 +10,7 @@ import { visible } from "../text/bytes";
 import { problemsOf } from "../topics/topic_health";
 import { LiveIndicator, StalenessNotice } from "./staleness";
 
-const SECTIONS = "Overview Topics Groups Clients Transactions Balancer Bucket Settings Users ACLs".split(" ");
+const SECTIONS = "Overview Topics Groups Clients Transactions Balancer Bucket Links Settings Users ACLs".split(" ");
 
 function Navigation() {
   // Every view also notices through this source that the cluster does not answer.

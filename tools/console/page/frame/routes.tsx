@@ -2,6 +2,7 @@ import { Component, ReactNode } from "react";
 import { AclsView } from "../administration/acls_view";
 import { BalancerView } from "../administration/balancer_view";
 import { BucketView } from "../administration/bucket_view";
+import { LinksView } from "../administration/links_view";
 import { TransactionsView } from "../administration/transactions_view";
 import { UsersView } from "../administration/users_view";
 import { ClientsView } from "../clients/clients_view";
@@ -23,6 +24,7 @@ const LISTS = new Map([
   ["transactions", TransactionsView],
   ["balancer", BalancerView],
   ["bucket", BucketView],
+  ["links", LinksView],
   ["settings", SettingsView],
   ["users", UsersView],
   ["acls", AclsView],
