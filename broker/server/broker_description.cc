@@ -56,6 +56,7 @@ v1::DescribeBrokerResponse DescribeShard(Shard& shard, int directory,
   response.set_partition_with_too_many_producers(replicas.producer_expiry().crowded_partition());
   if (replicas.image().bucket().is_set())
     *response.mutable_bucket()->add_uploads() = shard.tiers().Report();
+  for (auto& report : shard.links().Report()) *response.add_links() = std::move(report);
   if (request.with_traffic()) AddTraffic(shard.replicas(), response);
   if (!request.with_logs()) return response;
   replicas.partitions().ForEachReplica([&](const Replica& replica) {

@@ -11,7 +11,9 @@
 #include "broker/server/broker_description.h"
 #include "broker/server/contact/traffic_survey.h"
 #include "broker/server/handover.h"
+#include "broker/server/links/link_service.h"
 #include "broker/server/metrics/bucket_metrics.h"
+#include "broker/server/metrics/link_metrics.h"
 #include "broker/server/services/cluster_metadata.h"
 #include "broker/server/services/metadata_permissions.h"
 #include "common/base/error/error.h"
@@ -125,6 +127,7 @@ BrokerNode::BrokerNode(const BrokerConfig& config, ClusterId cluster_id, Environ
                  .on_voters = [this] { OnVoters(); }},
                 environment_.transport, executor_, environment_.random.Fork("metadata")),
       bucket_(config.broker_id, cluster_id, config.bucket, BucketEnvironment()),
+      links_(MakeLinkService()),
       shards_(metadata_.image(), executor_, ShardEvents()),
       producer_ids_(
           config.broker_id,
@@ -153,6 +156,13 @@ std::unique_ptr<FailoverCaller> BrokerNode::ControllerCaller(
                               .broker_history = std::move(history)});
 }
 
+std::unique_ptr<FailoverCaller> BrokerNode::CallerWithImage(
+    Duration attempt_timeout, Executor& executor,
+    std::function<const MetadataImage&()> image) const {
+  return ControllerCaller(executor, attempt_timeout,
+                          [image] { return SerializeHistory(image().history(), image()); });
+}
+
 BucketService::Environment BrokerNode::BucketEnvironment() const {
   Executor& executor =
       environment_.bucket_executor != nullptr ? *environment_.bucket_executor : executor_;
@@ -161,16 +171,33 @@ BucketService::Environment BrokerNode::BucketEnvironment() const {
                                            : RealBucketOpener(config_.bucket),
           .transport = environment_.transport,
           .random = environment_.random.Fork("bucket"),
-          .controllers = [this, &executor](std::function<const MetadataImage&()> image) {
-            return ControllerCaller(executor, kForwardAttemptTimeout, [image] {
-              return SerializeHistory(image().history(), image());
-            });
-          }};
+          .controllers = std::bind_front(&BrokerNode::CallerWithImage, this, kForwardAttemptTimeout,
+                                         std::ref(executor))};
+}
+
+std::unique_ptr<LinkService> BrokerNode::MakeLinkService() const {
+  Executor& executor =
+      environment_.link_executor != nullptr ? *environment_.link_executor : executor_;
+  std::vector<LoginFiles::Directory> directories;
+  for (const DirectorySetup& each : environment_.shards.directories) {
+    if (each.id.ok()) directories.push_back({*each.fs, each.path, *each.shards.front().background});
+  }
+  return std::make_unique<LinkService>(
+      config_.broker_id, cluster_id_,
+      LinkService::Environment{
+          .executor = executor,
+          .transport = environment_.transport,
+          .network = environment_.source_network,
+          .files = LoginFiles(std::move(directories), environment_.write_secret, executor),
+          .random = environment_.random.Fork("links"),
+          .controllers = std::bind_front(&BrokerNode::CallerWithImage, this, kForwardAttemptTimeout,
+                                         std::ref(executor))});
 }
 
 void BrokerNode::AddMetrics(MetricSamples& samples) const {
   AddSessionMetrics(serving_, image().position().index, samples);
   if (const auto report = bucket_.Report()) AddBucketMetrics(*report, samples);
+  AddLinkMetrics(image().links(), links_->Report(), samples);
 }
 
 Shard::Context BrokerNode::ShardContext() {
@@ -178,13 +205,9 @@ Shard::Context BrokerNode::ShardContext() {
           .cluster_id = cluster_id_,
           .transport = environment_.transport,
           .random = environment_.random.Fork("shards"),
-          .controllers =
-              [this](Executor& executor, std::function<const MetadataImage&()> image) {
-                return ControllerCaller(executor, kAttemptTimeout, [image] {
-                  return SerializeHistory(image().history(), image());
-                });
-              },
-          .bucket = bucket_};
+          .controllers = std::bind_front(&BrokerNode::CallerWithImage, this, kAttemptTimeout),
+          .bucket = bucket_,
+          .sources = links_->access()};
 }
 
 ShardSet::Events BrokerNode::ShardEvents() {
@@ -219,6 +242,7 @@ void BrokerNode::AddMethods(MethodTable& table) {
   shards_.AddMethods(table, gate_);
   producer_ids_.AddMethods(table);
   bucket_.AddMethods(table);
+  links_->AddMethods(table);
   table.Unary(replication_methods::kPrepareHandover, executor_,
               [this](const v1::PrepareHandoverRequest& request, const RequestContext&,
                      Responder<v1::PrepareHandoverResponse> respond) {
@@ -419,6 +443,9 @@ void BrokerNode::DescribeSelf(const v1::DescribeBrokerRequest& request, Permissi
     if (sees_state) *response.mutable_version() = shards_.DescribeVersion();
     if (const auto report = sees_state ? bucket_.Report() : std::nullopt)
       response.mutable_bucket()->MergeFrom(*report);
+    for (auto& report : links_->Report()) {
+      if (sees_state) *response.add_links() = std::move(report);
+    }
     if (sees_state && request.with_traffic()) AddProduceDurations(produce_statistics_, response);
     AddConfiguration(config_, request.with_settings(), response);
     if (request.with_settings()) AddDynamicSettings(image(), config_.broker_id, response);
@@ -465,7 +492,10 @@ void BrokerNode::OnMetadata(const MetadataDelta& delta) {
   shards_.StoreMetadata(metadata_.voters());
   addresses_.Update(image());
   if (has_caught_up_) gate_->policy().Publish(image().security());
-  if (has_caught_up_ || IsRegisteredInImage()) FollowSettings();
+  if (has_caught_up_ || IsRegisteredInImage()) {
+    FollowSettings();
+    links_->OnMetadata(image(), auto_creates_topics_);
+  }
   bucket_.OnMetadata(image());
   shards_.OnMetadata(delta);
   contact_service_.OnMetadata();

@@ -9,12 +9,14 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "broker/link/connection/source_network.h"
 #include "broker/listener/advertised_addresses.h"
 #include "broker/server/bucket/bucket_service.h"
 #include "broker/server/bucket/bucket_session.h"
 #include "broker/server/contact/contact_service.h"
 #include "broker/server/contact/metadata_confirmations.h"
 #include "broker/server/controller_session.h"
+#include "broker/server/links/login_files.h"
 #include "broker/server/metadata_follower.h"
 #include "broker/server/metrics/broker_metrics.h"
 #include "broker/server/services/cluster_metadata.h"
@@ -36,6 +38,8 @@
 #include "common/security/access/node_gate.h"
 
 namespace conclave::broker {
+
+class LinkService;
 
 // One broker. It creates and connects the session with the controllers, the metadata, the
 // partitions, and the services for clients and administrators.
@@ -67,6 +71,11 @@ class BrokerNode {
     Executor* bucket_executor = nullptr;
     // Empty: the broker uses real stores.
     BucketOpener open_bucket = nullptr;
+    // Runs the work for links that belongs to no partition; nullptr: `executor` does.
+    Executor* link_executor = nullptr;
+    // If it is nullptr, links cannot reach their sources.
+    link::SourceNetwork* source_network = nullptr;
+    SecretWriter write_secret = WriteSecretFile;
   };
 
   // Opens the data directories. Returns the error of the first one if none can be used.
@@ -97,7 +106,8 @@ class BrokerNode {
   const AdvertisedAddresses& addresses() const { return addresses_; }
   // Must be used on `executor`.
   ShardSet& shards() { return shards_; }
-  // Adds the metrics of the broker's session and of the bucket. Must be called on `executor`.
+  // Adds the metrics of the broker's session, of the bucket and of links. Must be called on
+  // `executor`.
   void AddMetrics(MetricSamples& samples) const;
   // Returns the reason why this broker does not serve clients; empty if it does. With `in_sync`,
   // all its replicas must also be in sync. Must be called on `executor`.
@@ -120,7 +130,12 @@ class BrokerNode {
   // `history` returns Caller.broker_history, and is called on `executor`.
   std::unique_ptr<FailoverCaller> ControllerCaller(Executor& executor, Duration attempt_timeout,
                                                    std::function<std::string()> history) const;
+  // Returns a caller for a part of the broker that has its own copy of the metadata.
+  std::unique_ptr<FailoverCaller> CallerWithImage(
+      Duration attempt_timeout, Executor& executor,
+      std::function<const MetadataImage&()> image) const;
   BucketService::Environment BucketEnvironment() const;
+  std::unique_ptr<LinkService> MakeLinkService() const;
   Shard::Context ShardContext();
   ShardSet::Events ShardEvents();
   ContactService::Events ContactEvents();
@@ -166,6 +181,7 @@ class BrokerNode {
   const std::unique_ptr<FailoverCaller> own_requests_;
   MetadataFollower metadata_;
   BucketService bucket_;
+  const std::unique_ptr<LinkService> links_;
   ShardSet shards_;
   ProducerIds producer_ids_;
   UnreachableBrokers unreachable_;

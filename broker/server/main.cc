@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "absl/cleanup/cleanup.h"
+#include "broker/link/tcp/tcp_source_network.h"
 #include "broker/server/broker_node.h"
 #include "broker/server/listeners/listeners.h"
 #include "broker/server/metrics/shard_metrics.h"
@@ -176,6 +177,7 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
             << " shards, at least one for each directory; see broker.threads";
   // Declared after the executors, because its callbacks run on them until it is destroyed.
   GrpcTransport transport(tls->client_security(), static_cast<size_t>(threads.plan().network));
+  link::TcpSourceNetwork sources;
   Listeners* started = nullptr;
   auto created = BrokerNode::Create(
       config, name.cluster_id,
@@ -196,7 +198,9 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
              ConfigureProcess(live);
              started->SetConfig(live);
            },
-       .bucket_executor = &threads.bucket()});
+       .bucket_executor = &threads.bucket(),
+       .link_executor = &threads.links(),
+       .source_network = &sources});
   if (!created.ok()) return created.status();
   BrokerNode& node = **created;
   MethodTable methods(guard->gate());

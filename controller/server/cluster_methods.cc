@@ -16,6 +16,7 @@
 #include "controller/core/health/quorum_health.h"
 #include "controller/core/health/stop_check.h"
 #include "controller/core/placement/rack_rule.h"
+#include "controller/link/link_status.h"
 #include "controller/security/security_health.h"
 #include "controller/server/method_registrar.h"
 #include "controller/server/quorum_requests.h"
@@ -42,6 +43,7 @@ void GetHealth(LeaderRole& leader, Duration silence, Responder<v1::GetHealthResp
         for (const auto& findings :
              {FindBalanceProblems(leader.balancer().status()), FindRackProblems(image),
               FindSettingProblems(image), FindBucketProblems(image, brokers),
+              FindLinkProblems(image, brokers),
               FindSecurityProblems(image.security(), brokers, controllers),
               FindVersionProblems(
                   image, ListNodeVersions(image, leader.DescribeQuorum(), brokers, controllers))}) {

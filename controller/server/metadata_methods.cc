@@ -6,11 +6,13 @@
 #include "common/base/error/status_macros.h"
 #include "common/network/rpc/admin_methods.h"
 #include "common/network/rpc/controller_methods.h"
+#include "common/network/rpc/link_methods.h"
 #include "common/network/rpc/responder.h"
 #include "common/network/rpc/security_methods.h"
 #include "common/security/scram/scram_keys.h"
 #include "conclave/v1/bucket.pb.h"
 #include "conclave/v1/health.pb.h"
+#include "conclave/v1/link.pb.h"
 #include "controller/balance/decommissions.h"
 #include "controller/bucket/bucket_changes.h"
 #include "controller/bucket/bucket_status.h"
@@ -19,6 +21,9 @@
 #include "controller/core/controller_core.h"
 #include "controller/core/health/describe.h"
 #include "controller/core/health/health.h"
+#include "controller/link/link_changes.h"
+#include "controller/link/link_status.h"
+#include "controller/link/linked_topics.h"
 #include "controller/security/acl_changes.h"
 #include "controller/security/quota_changes.h"
 #include "controller/security/user_changes.h"
@@ -54,10 +59,13 @@ void AddAdminMethods(MethodRegistrar& methods, ControllerCore& core) {
   });
   methods.AddRead(admin_methods::kListDeletedTopics,
                   [&core](const auto&) { return ListDeletedTopics(core.committed()); });
-  methods.AddChange(admin_methods::kCreatePartitions,
-                    [&core](const auto& request, Now now, Permissions& client) {
-                      return core.CreatePartitions(request, now, MayPurgeWith(client));
-                    });
+  methods.AddChange(
+      admin_methods::kCreatePartitions,
+      [&core](const auto& request, Now now,
+              Permissions& client) -> absl::StatusOr<Change<v1::CreatePartitionsResponse>> {
+        RETURN_IF_ERROR(CheckNotFollowed(core.speculative(), request));
+        return core.CreatePartitions(request, now, MayPurgeWith(client));
+      });
   methods.AddChange(admin_methods::kReassignPartitions, [&core](const auto& request, Now now) {
     return core.ReassignPartitions(request, now);
   });
@@ -68,9 +76,12 @@ void AddAdminMethods(MethodRegistrar& methods, ControllerCore& core) {
                                        core.UnregisterBroker(BrokerId(request.broker_id()), now));
                       return Change<v1::UnregisterBrokerResponse>{std::move(change.batches), {}};
                     });
-  methods.AddChange(admin_methods::kAlterConfigs, [&core](const auto& request, Now now) {
-    return core.AlterConfigs(request, now);
-  });
+  methods.AddChange(
+      admin_methods::kAlterConfigs,
+      [&core](const auto& request, Now now) -> absl::StatusOr<Change<v1::AlterConfigsResponse>> {
+        RETURN_IF_ERROR(CheckNotFollowed(core.speculative(), request));
+        return core.AlterConfigs(request, now);
+      });
   methods.AddChange(admin_methods::kElectLeaders, [&core](const auto& request, Now now) {
     return core.ElectLeaders(request, now);
   });
@@ -166,16 +177,20 @@ void DecommissionBroker(LeaderRole& leader, const v1::DecommissionBrokerRequest&
   leader.balancer().Check(*goal, begin);
 }
 
-void GetBucket(LeaderRole& leader, const v1::GetBucketRequest&,
-               Responder<v1::GetBucketResponse> respond) {
-  AskBrokers(leader.core().committed(), leader.transport(), leader.executor(),
-             [&leader, respond](const BrokerAnswers& brokers) {
-               leader.ReleaseOnceConfirmed(
-                   [&leader, respond = respond, brokers](absl::Status current) mutable {
-                     if (!current.ok()) return respond(current);
-                     respond(DescribeBucket(leader.core().committed(), brokers));
-                   });
-             });
+// Returns the handler of a method that joins the committed metadata with the reports of the
+// brokers.
+template <class Describe>
+auto WithBrokerReports(Describe describe) {
+  return [describe](LeaderRole& leader, const auto& request, auto respond) {
+    AskBrokers(leader.core().committed(), leader.transport(), leader.executor(),
+               [&leader, describe, request, respond](const BrokerAnswers& brokers) {
+                 leader.ReleaseOnceConfirmed([&leader, describe, request, respond = respond,
+                                              brokers](absl::Status current) mutable {
+                   if (!current.ok()) return respond(current);
+                   respond(describe(leader.core().committed(), brokers, request));
+                 });
+               });
+  };
 }
 
 void AskAndAlterBucket(LeaderRole& leader, const v1::AlterBucketRequest& request,
@@ -202,7 +217,27 @@ void AddBucketMethods(MethodRegistrar& methods, ControllerCore& core) {
   });
   methods.Add(admin_methods::kAlterBucket, MethodRegistrar::Callers::kSameHistory,
               &AskAndAlterBucket);
-  methods.Add(admin_methods::kGetBucket, MethodRegistrar::Callers::kSameHistory, &GetBucket);
+  methods.Add(admin_methods::kGetBucket, MethodRegistrar::Callers::kSameHistory,
+              WithBrokerReports([](const auto& image, const auto& brokers, const auto&) {
+                return DescribeBucket(image, brokers);
+              }));
+}
+
+void AddLinkMethods(MethodRegistrar& methods, ControllerCore& core) {
+  methods.AddChange(link_methods::kAlterLink, [&core](const auto& request, Now now) {
+    return AlterLink(core.speculative(), request, now);
+  });
+  methods.AddChange(link_methods::kRepairLink, [&core](const auto& request, Now now) {
+    return RepairLink(core.speculative(), request, now);
+  });
+  methods.AddChange(link_methods::kDeleteLink, [&core](const auto& request, Now now) {
+    return DeleteLink(core.speculative(), request, now);
+  });
+  methods.AddChange(controller_methods::kUpdateLink, [&core](const auto& request, Now now) {
+    return UpdateLink(core.speculative(), core.reports(), request, now);
+  });
+  methods.Add(link_methods::kGetLinks, MethodRegistrar::Callers::kSameHistory,
+              WithBrokerReports(&DescribeLinks));
 }
 
 void AddBalanceMethods(MethodRegistrar& methods, ControllerCore& core, Balancer& balancer) {
@@ -224,6 +259,7 @@ void AddMetadataMethods(MethodTable& table, LeaderRole& leader) {
   AddSecurityMethods(methods, leader.core());
   AddSettingMethods(methods, leader.core());
   AddBucketMethods(methods, leader.core());
+  AddLinkMethods(methods, leader.core());
   AddBalanceMethods(methods, leader.core(), leader.balancer());
 }
 

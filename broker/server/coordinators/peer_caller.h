@@ -31,6 +31,9 @@ class PeerCaller {
   template <class Response>
   using Done = std::function<void(const absl::StatusOr<Response>&)>;
 
+  // A coordinator holds a request for three seconds at most while it writes markers.
+  static constexpr Duration kTimeout = Duration::Seconds(5);
+
   // `image` is the present metadata of the shard.
   PeerCaller(ClusterId cluster_id, const MetadataImage& image, Transport& transport,
              Executor& executor)
@@ -47,11 +50,12 @@ class PeerCaller {
   // Calls `done` in a later task, also if `endpoint` is an error.
   template <class Request, class Response>
   void Call(const absl::StatusOr<std::string>& endpoint, const Method<Request, Response>& method,
-            Request request, std::type_identity_t<Done<Response>> done) {
+            Request request, std::type_identity_t<Done<Response>> done,
+            Duration timeout = kTimeout) {
     if (!endpoint.ok()) return executor_.Post([done, why = endpoint.status()] { done(why); });
     request.set_cluster_id(cluster_id_.ToBytes());
     CallMethod(transport_, *endpoint, method, request,
-               {.deadline = executor_.clock().Now() + kTimeout,
+               {.deadline = executor_.clock().Now() + timeout,
                 .node = NodeLabel(ActiveBrokerAt(image_, *endpoint))},
                executor_, std::move(done));
   }
@@ -64,9 +68,6 @@ class PeerCaller {
   absl::Status CheckCluster(const std::string& cluster_id) const;
 
  private:
-  // A coordinator holds a request for three seconds at most while it writes markers.
-  static constexpr Duration kTimeout = Duration::Seconds(5);
-
   const ClusterId cluster_id_;
   const MetadataImage& image_;
   Transport& transport_;

@@ -8,6 +8,7 @@
 #include "broker/server/metrics/bucket_metrics.h"
 #include "broker/server/metrics/directory_metrics.h"
 #include "broker/server/metrics/group_lag.h"
+#include "broker/server/metrics/link_metrics.h"
 #include "broker/server/metrics/partition_metrics.h"
 #include "broker/server/metrics/transaction_metrics.h"
 #include "broker/server/shards/shard_survey.h"
@@ -45,6 +46,7 @@ void ShardMetrics::Add(MetricSamples& samples, std::function<void()> done) {
     AddRackMetrics(shard.fetches().selector(), part->samples);
     if (shard.replicas().image().bucket().is_set())
       AddUploadMetrics(shard.tiers().Report(), part->samples);
+    AddLinkMetrics(shard.replicas().image().links(), shard.links().Report(), part->samples);
     AddGroupMetrics(shard.groups().Images(), shard.replicas(), transport_, shard.executor(),
                     shards_.shards().size(), part->samples, [&shard, part, report, add] {
                       AddShardMetrics(shard.replicas(), shard.executor(), *part,

@@ -27,6 +27,7 @@ class BrokerThreads {
   const ThreadPlan& plan() const { return plan_; }
   Executor& node() { return executors_.front(); }
   Executor& bucket() { return *bucket_; }
+  Executor& links() { return *links_; }
   const std::vector<Executor*>& kafka() const { return kafka_; }
   const ShardSet::Setup& shards() const { return setup_; }
 
@@ -48,6 +49,7 @@ class BrokerThreads {
   // Declared after the executors, because they post to them.
   std::deque<SyncPool> syncs_;
   Executor* bucket_ = nullptr;
+  Executor* links_ = nullptr;
   std::vector<Executor*> kafka_;
   // The number of workers with each name.
   std::map<std::string, int> workers_;

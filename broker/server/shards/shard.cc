@@ -111,11 +111,13 @@ Shard::Shard(const Context& context, int number, const ShardScope& scope,
                [this](const PartitionId& id, ProducerId producer) {
                  return tiers_.HasCommitted(id, producer);
                }),
-      tiers_(replicas_, context.bucket, context.config.bucket, context.upload_bytes, executor_) {
+      tiers_(replicas_, context.bucket, context.config.bucket, context.upload_bytes, executor_),
+      links_(replicas_, context.bucket, context.sources, peers_, *controllers_) {
   replicas_.SetObserver([this](const MetadataDelta* delta) {
     groups_.OnMetadata(delta);
     transactions_.OnMetadata();
     tiers_.OnMetadata(delta);
+    links_.OnChange();
   });
 }
 
@@ -127,6 +129,7 @@ void Shard::AddMethods(MethodTable& table) {
   groups_.AddMethods(table);
   transactions_.AddMethods(table);
   markers_.AddMethods(table);
+  links_.AddMethods(table);
   std::set<std::string> added = table.Names();
   for (const std::string& name : before) added.erase(name);
   Router::CheckRoutes(std::move(added));

@@ -15,6 +15,7 @@
 #include "broker/server/coordinators/peer_caller.h"
 #include "broker/server/fetch/fetch_service.h"
 #include "broker/server/groups/group_service.h"
+#include "broker/server/links/shard_links.h"
 #include "broker/server/services/delete_records_service.h"
 #include "broker/server/services/produce_service.h"
 #include "broker/server/services/recompression_queue.h"
@@ -50,6 +51,7 @@ class Shard {
     Random random;
     ControllerCallers controllers;
     BucketService& bucket;
+    SourceAccess& sources;
     // The number of shards. A budget that the shards do not share is divided by this number.
     int shards = 0;
     // See ProducerExpiry::Options::all_entries.
@@ -105,6 +107,7 @@ class Shard {
   const TransactionService& transactions() const { return transactions_; }
   const OrphanFinder& orphans() const { return orphans_; }
   const ShardTiers& tiers() const { return tiers_; }
+  const ShardLinks& links() const { return links_; }
   Condition CurrentCondition() const;
 
  private:
@@ -128,6 +131,7 @@ class Shard {
   MarkerService markers_;
   OrphanFinder orphans_;
   ShardTiers tiers_;
+  ShardLinks links_;
 };
 
 }  // namespace conclave::broker

@@ -46,6 +46,12 @@ absl::StatusOr<MetadataContents> RecoverMetadata(const MetadataImage& source, Qu
   Random random = Random(0).Fork(quorum.ToBytes());
   contents.next_producer_id = SkipProducerIds(source.next_producer_id(), random);
   for (auto& [id, broker] : contents.brokers) broker.fenced = true;
+  // The lost changes may include a promotion, so an operator must look at each link.
+  for (const auto* link : source.links().All()) {
+    auto paused = *link;
+    paused.mutable_settings()->set_is_paused(true);
+    contents.links.SetLink(paused);
+  }
   v1::TierPointer empty_tier;
   empty_tier.set_owner(source.bucket().record().owner());
   for (auto& [id, topic] : contents.topics.Edit()) {

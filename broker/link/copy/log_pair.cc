@@ -1,0 +1,97 @@
+#include "broker/link/copy/log_pair.h"
+
+#include "absl/strings/str_cat.h"
+#include "broker/link/copy/committed_batches.h"
+#include "broker/link/source/source_fetch.h"
+#include "common/base/error/coroutine_macros.h"
+#include "common/base/error/error.h"
+
+namespace conclave::link {
+namespace {
+
+Future<absl::StatusOr<BatchRange>> ReadSource(const LogPair& logs, Offset from) {
+  // A source that reads from an object store may send nothing at first.
+  for (int attempt = 0; attempt < 10; ++attempt) {
+    CO_ASSIGN_OR_RETURN(const auto fetched,
+                        co_await FetchOnce(logs.source, {logs.leader, from, 1 << 20}));
+    CO_ASSIGN_OR_RETURN(BatchRange range, CommittedBatches(fetched, from));
+    if (range.end > from) co_return range;
+    if (fetched.bounds.stable_end <= from) {
+      co_return MakeError(v1::NOT_READY, absl::StrCat("the link cannot compare the logs while the "
+                                                      "source has an open transaction at offset ",
+                                                      fetched.bounds.stable_end.value()));
+    }
+  }
+  // Older versions of Kafka can remove all batches at the end of a compacted log.
+  if (logs.log.tombstone_retention && logs.bounds.stable_end > from)
+    co_return BatchRange{{}, logs.bounds.stable_end};
+  co_return MakeError(v1::NOT_READY,
+                      absl::StrCat("the source sends no records at offset ", from.value()));
+}
+
+}  // namespace
+
+Future<absl::StatusOr<LogPair>> LogPair::Open(SourceCluster& source, CopyTarget& target,
+                                              std::string topic, std::string source_topic_id,
+                                              int32_t partition) {
+  CO_RETURN_IF_ERROR(co_await source.Refresh());
+  const auto leader = source.metadata()->GetLeader(topic, source_topic_id, partition);
+  // The copy must be described first, because both logs may be growing.
+  CO_ASSIGN_OR_RETURN(const CopyLog log, target.Describe());
+  const auto bounds = co_await ReadBounds(source, {leader});
+  CO_RETURN_IF_ERROR(bounds[0].status());
+  co_return LogPair{source, target, *leader, *bounds[0], log};
+}
+
+Future<absl::Status> LogPair::Compare(RecordComparison& comparison, Offset end,
+                                      MonotonicTime deadline) const {
+  BatchRange theirs;
+  BatchRange ours;
+  while (comparison.position() < end && comparison.difference().empty() &&
+         source.executor().clock().Now() < deadline) {
+    const Offset from = comparison.position();
+    if (theirs.end <= from) {
+      CO_ASSIGN_OR_RETURN(theirs, co_await ReadSource(*this, from));
+    }
+    if (ours.end <= from) {
+      CO_ASSIGN_OR_RETURN(ours, co_await target.Read(from));
+    }
+    for (BatchRange* range : {&ours, &theirs})
+      std::erase_if(range->batches,
+                    [from](const auto& batch) { return batch.header.next_offset() <= from; });
+    CO_RETURN_IF_ERROR(comparison.Add(ours, theirs, end));
+  }
+  co_return absl::OkStatus();
+}
+
+Future<absl::StatusOr<RecordComparison>> LogPair::CompareEnds(
+    int64_t equal_records, std::optional<LeaderEpoch> last_source_epoch) const {
+  for (int64_t offsets = 2 * equal_records;; offsets *= 8) {
+    const Offset from = std::max(common_start(), common_end() - offsets);
+    RecordComparison comparison(from, {log.tombstone_retention.has_value(), last_source_epoch});
+    CO_RETURN_IF_ERROR(co_await Compare(comparison, common_end(), MonotonicTime::Never()));
+    if (comparison.equal_records() >= equal_records || from == common_start()) co_return comparison;
+  }
+}
+
+Future<absl::StatusOr<v1::VerifyLinkResponse>> LogPair::Verify(Offset from, Offset end) const {
+  const Offset last = std::min(end, common_end());
+  RecordComparison comparison(std::max(from, common_start()),
+                              {log.tombstone_retention.has_value()});
+  CO_RETURN_IF_ERROR(
+      co_await Compare(comparison, last, source.executor().clock().Now() + Duration::Seconds(1)));
+  v1::VerifyLinkResponse response;
+  response.set_next_offset(comparison.position().value());
+  response.set_end_offset(end.value());
+  response.set_equal_records(comparison.equal_records());
+  response.set_compacted_records(comparison.compacted_records());
+  response.set_difference(comparison.difference());
+  if (response.difference().empty() && comparison.position() >= last && last < end) {
+    response.set_difference(absl::StrCat("the link has copied the offsets before ", end.value(),
+                                         ", but the ", last == bounds.end ? "source" : "copy",
+                                         " ends at offset ", last.value()));
+  }
+  co_return response;
+}
+
+}  // namespace conclave::link

@@ -1,0 +1,140 @@
+#include "broker/link/moves/obstacles.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "broker/link/source/source_metadata.h"
+#include "common/base/bytes/printable.h"
+#include "common/base/types/ids.h"
+#include "common/data/link/copy_reports.h"
+#include "common/data/metadata/partition.h"
+#include "conclave/v1/link_reports.pb.h"
+
+namespace conclave::link {
+namespace {
+
+std::string WhyNotComplete(const SourceEnd& before, const SourceEnd& after,
+                           const v1::CopyReport* copy) {
+  for (const SourceEnd* end : {&before, &after}) {
+    if (!end->bounds.ok()) return std::string(end->bounds.status().message());
+  }
+  if (after.bounds->end != before.bounds->end)
+    return "producers still write to the source; stop them";
+  if (after.bounds->stable_end < after.bounds->end)
+    return absl::StrCat("the source has an open transaction at offset ",
+                        after.bounds->stable_end.value(), "; wait for its end or its timeout");
+  // Producers may be waiting for the election, so the end says nothing about them.
+  if (after.leader->epoch != before.leader->epoch)
+    return "the source has just elected a new leader";
+  if (copy == nullptr) return "its leader in this cluster has not answered";
+  if (!copy->problem().empty()) return copy->problem();
+  if (!copy->has_agreed_source_epoch() || copy->agreed_source_epoch() != after.leader->epoch)
+    return "its leader has not compared its log with the source yet";
+  if (copy->copied_end() != after.bounds->end.value())
+    return absl::StrCat("the copy ends at offset ", copy->copied_end(),
+                        ", and the source at offset ", after.bounds->end.value());
+  return copy->is_replicated() ? "" : "too few replicas in this cluster have all records";
+}
+
+bool HaveSameCommits(const CopiedGroup& a, const CopiedGroup& b) {
+  return std::ranges::equal(a.positions, b.positions, [](const auto& x, const auto& y) {
+    return x.first == y.first && x.second.at_source == y.second.at_source;
+  });
+}
+
+std::string WhyNotStopped(const std::string& name, const CopiedGroups& before,
+                          const CopiedGroups& after) {
+  for (const CopiedGroups* groups : {&after, &before}) {
+    const auto group = groups->find(name);
+    if (group == groups->end())
+      return "the source does not list it with offsets in linked topics, or the link does not "
+             "select it";
+    if (group->second.has_members_at_source) return "it has members at the source; stop them";
+    if (!group->second.error.ok()) return std::string(group->second.error.message());
+  }
+  return HaveSameCommits(before.at(name), after.at(name))
+             ? ""
+             : "it still commits offsets at the source; stop its consumers";
+}
+
+}  // namespace
+
+void Obstacles::CheckTopic(const std::string& name, const LinkedTopic& topic,
+                           const std::vector<SourceEnd>& before,
+                           const std::vector<SourceEnd>& after, const CopyReports& copies,
+                           const LinkState& links) {
+  if (std::max(before.size(), after.size()) > static_cast<size_t>(topic.partitions))
+    return obstacles.push_back(
+        absl::StrCat("topic ", name, " has more partitions at the source than here"));
+  for (size_t i = 0; i < after.size(); ++i) {
+    const PartitionId id{topic.id, PartitionIndex(static_cast<int32_t>(i))};
+    const std::string why =
+        IsStopped(links.CopyOf(id).state())
+            ? "the copy has stopped: " + links.CopyOf(id).problem()
+            : WhyNotComplete(before[i], after[i], copies.contains(id) ? &copies.at(id) : nullptr);
+    if (!why.empty()) return obstacles.push_back(absl::StrCat(name, "-", i, ": ", why));
+  }
+}
+
+void Obstacles::CheckGroup(const std::string& name, const CopiedGroups& before,
+                           const CopiedGroups& after, const SourceEnds& ends) {
+  const std::string named = absl::StrCat("group ", SourceText(name), ": ");
+  if (const std::string why = WhyNotStopped(name, before, after); !why.empty())
+    return obstacles.push_back(named + why);
+  const CopiedGroup& group = after.at(name);
+  bool has_warned = false;
+  for (const auto& [key, position] : group.positions) {
+    const std::vector<SourceEnd>& partitions = ends.at(key.first);
+    // Kafka keeps an offset whose partition does not exist, or that is beyond the end.
+    if (static_cast<size_t>(key.second) >= partitions.size()) continue;
+    const auto& bounds = partitions[static_cast<size_t>(key.second)].bounds;
+    const int64_t wanted =
+        std::min(position.at_source, bounds.ok() ? bounds->end.value() : INT64_MAX);
+    if (position.here == wanted) continue;
+    const std::string where = absl::StrCat(key.first, "-", key.second);
+    if (!position.has_moved) {
+      return obstacles.push_back(absl::StrCat(
+          named, "its offset ", wanted, " in ", where, " is not copied yet",
+          group.has_members_here
+              ? ", because the group has members in this cluster; stop them for a moment"
+              : "; see 'conclave link status'"));
+    }
+    if (std::exchange(has_warned, true)) continue;
+    warnings.push_back(absl::StrCat(
+        named, "it has already committed offsets in this cluster, and keeps them. In ", where,
+        " it continues at ", position.here.value_or(0), ", and the source has ", wanted));
+  }
+}
+
+std::vector<std::string> Obstacles::Shortened(std::vector<std::string> texts) {
+  constexpr size_t kMaxTexts = 100;
+  if (texts.size() > kMaxTexts) {
+    texts[kMaxTexts - 1] = absl::StrCat("and ", texts.size() - kMaxTexts + 1, " more");
+    texts.resize(kMaxTexts);
+  }
+  for (std::string& text : texts) text = Printable(text);
+  return texts;
+}
+
+std::string DescribePossibleLoss(const std::string& name, const LinkedTopic& topic,
+                                 const CopyReports& copies) {
+  int64_t lag = 0;
+  int64_t lag_ms = 0;
+  int unknown = 0;
+  for (int32_t i = 0; i < topic.partitions; ++i) {
+    const auto copy = copies.find({topic.id, PartitionIndex(i)});
+    unknown += copy == copies.end() || !copy->second.has_caught_up();
+    if (copy == copies.end()) continue;
+    lag += LagOf(copy->second);
+    lag_ms = std::max(lag_ms, copy->second.lag_ms());
+  }
+  const std::string known = absl::StrCat("topic ", name, " lacks ", lag,
+                                         " offsets that the source has reported, and may lack ");
+  if (unknown == 0) return absl::StrCat(known, "the records of the last ", lag_ms / 1000 + 1, " s");
+  return absl::StrCat(known, "any number of records in ", unknown,
+                      " partitions whose present leaders have never caught up");
+}
+
+}  // namespace conclave::link

@@ -1,0 +1,66 @@
+#ifndef CONCLAVE_BROKER_LINK_MOVES_SOURCE_CHECK_H_
+#define CONCLAVE_BROKER_LINK_MOVES_SOURCE_CHECK_H_
+
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "broker/link/source/source_cluster.h"
+#include "broker/link/source/source_metadata.h"
+#include "broker/link/sync/acl_plan.h"
+#include "common/base/executor/future.h"
+#include "common/base/types/strong_int.h"
+#include "common/data/metadata/image.h"
+#include "common/data/record/record_check.h"
+#include "conclave/v1/link.pb.h"
+#include "conclave/v1/link_records.pb.h"
+
+namespace conclave::link {
+
+// Implements one CheckLinkRequest. It only reads from the source.
+//
+// Not thread-safe. It must outlive its future, and the references must outlive it.
+class SourceCheck {
+ public:
+  // The metadata of `source` must be fresh. `creates_topics` is this broker's
+  // `auto.create.topics.enable`.
+  SourceCheck(SourceCluster& source, MetadataImage image, v1::LinkRecord link, bool creates_topics)
+      : source_(source),
+        image_(std::move(image)),
+        link_(std::move(link)),
+        creates_topics_(creates_topics) {}
+
+  Future<v1::CheckLinkResponse> Run();
+
+ private:
+  // The topics to which each text applies.
+  using Findings = std::map<std::string, std::set<std::string>>;
+
+  void ListTopics();
+  // An error of one of these steps becomes a problem in the response.
+  Future<absl::Status> CheckTopicSettings();
+  Future<absl::Status> CheckDefaults();
+  Future<absl::Status> CheckRecords();
+  Future<absl::Status> AddSizes();
+  Future<absl::Status> AddGroups();
+  Future<absl::Status> AddAcls();
+  Future<absl::Status> AddUsers();
+
+  SourceCluster& source_;
+  const std::shared_ptr<const SourceMetadata> metadata_ = source_.metadata();
+  const MetadataImage image_;
+  const v1::LinkRecord link_;
+  const bool creates_topics_;
+  std::map<std::string, v1::CheckLinkResponse::Topic> topics_;
+  std::set<AclResource> resources_;
+  Findings problems_;
+  Findings differences_;
+  v1::CheckLinkResponse response_;
+};
+
+}  // namespace conclave::link
+
+#endif  // CONCLAVE_BROKER_LINK_MOVES_SOURCE_CHECK_H_

@@ -1,0 +1,46 @@
+#ifndef CONCLAVE_BROKER_LINK_SOURCE_SOURCE_GROUPS_H_
+#define CONCLAVE_BROKER_LINK_SOURCE_SOURCE_GROUPS_H_
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <string>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "broker/link/source/source_cluster.h"
+#include "common/base/executor/future.h"
+#include "common/base/types/strong_int.h"
+
+namespace conclave::link {
+
+struct SourceGroup {
+  struct Commit {
+    int64_t offset = 0;
+    std::string metadata;
+  };
+
+  bool has_members = false;
+  bool is_share_group = false;
+  // Why `offsets` may be incomplete.
+  absl::Status error;
+  // The committed offsets, by the name of the topic and the number of the partition.
+  std::map<std::pair<std::string, int32_t>, Commit> offsets;
+};
+
+struct GroupQuery {
+  std::function<bool(const std::string&)> selects_group;
+  std::function<bool(const std::string&)> selects_topic;
+  // A group gets an error while a transaction may still change its offsets (KIP-447).
+  bool requires_stable = false;
+};
+
+// Returns the selected groups that the link may describe, by their names. Returns an error if the
+// list of groups may be incomplete. The metadata of `source` must be fresh.
+Future<absl::StatusOr<std::map<std::string, SourceGroup>>> ReadGroups(SourceCluster& source,
+                                                                      GroupQuery query);
+
+}  // namespace conclave::link
+
+#endif  // CONCLAVE_BROKER_LINK_SOURCE_SOURCE_GROUPS_H_

@@ -1,0 +1,124 @@
+#include "broker/link/source/source_offsets.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "common/base/error/coroutine_macros.h"
+#include "common/base/error/error.h"
+#include "common/data/kafka/messages/describe_producers.h"
+#include "common/data/kafka/messages/list_offsets.h"
+#include "common/data/kafka/messages/list_transactions.h"
+
+namespace conclave::link {
+namespace {
+
+using ListedBounds = std::map<std::pair<std::string, int32_t>, absl::StatusOr<SourceBounds>>;
+
+Future<absl::Status> ListOneBound(SourceCluster& source, std::string endpoint,
+                                  kafka::ListOffsetsRequest request, Offset SourceBounds::*bound,
+                                  ListedBounds& listed) {
+  constexpr int64_t kEarliest = -2;
+  constexpr int64_t kLatest = -1;
+  request.replica_id = -1;
+  request.isolation_level = bound == &SourceBounds::stable_end ? 1 : 0;
+  for (auto& topic : request.topics) {
+    for (auto& partition : topic.partitions)
+      partition.timestamp = bound == &SourceBounds::start ? kEarliest : kLatest;
+  }
+  CO_ASSIGN_OR_RETURN(const auto response,
+                      co_await source.Call(endpoint, std::move(request), 5, 7));
+  for (const auto& topic : response.topics) {
+    for (const auto& partition : topic.partitions) {
+      const auto found = listed.find({topic.name, partition.partition_index});
+      if (found == listed.end() || !found->second.ok()) continue;
+      (*found->second).*bound = Offset(partition.offset);
+      if (partition.error_code != kafka::ErrorCode::kNone)
+        found->second =
+            SourceError(partition.error_code, "list the offsets", "Describe on the topic");
+    }
+  }
+  co_return absl::OkStatus();
+}
+
+}  // namespace
+
+absl::Status SourceBounds::Check() const {
+  if (std::min({start, stable_end, end}) < Offset(0))
+    return InvalidAnswer("an offset of the partition is missing");
+  if (std::max({start, stable_end, end}) <= Offset(kMaxSourceOffset)) return absl::OkStatus();
+  return MakeError(v1::INVALID_CONFIG,
+                   "the partition has offsets above 2^44, which a link cannot copy");
+}
+
+Future<std::vector<absl::StatusOr<SourceBounds>>> ReadBounds(
+    SourceCluster& source, std::vector<absl::StatusOr<SourceLeader>> leaders) {
+  std::map<std::string, kafka::ListOffsetsRequest> requests;
+  ListedBounds listed;
+  for (const auto& leader : leaders) {
+    if (!leader.ok()) continue;
+    auto& topics = requests[leader->endpoint].topics;
+    if (topics.empty() || topics.back().name != leader->topic)
+      topics.emplace_back().name = leader->topic;
+    auto& partition = topics.back().partitions.emplace_back();
+    partition.partition_index = leader->partition;
+    partition.current_leader_epoch = leader->epoch;
+    listed[{leader->topic, leader->partition}] = SourceBounds();
+  }
+  std::multimap<std::string, Future<absl::Status>> calls;
+  for (const auto& [endpoint, request] : requests) {
+    for (const auto bound : {&SourceBounds::start, &SourceBounds::stable_end, &SourceBounds::end})
+      calls.emplace(endpoint, ListOneBound(source, endpoint, request, bound, listed));
+  }
+  std::map<std::string, absl::Status> failures;
+  for (auto& call : calls) failures[call.first].Update(co_await call.second);
+  std::vector<absl::StatusOr<SourceBounds>> results;
+  for (const auto& leader : leaders) {
+    const absl::Status asked = leader.ok() ? failures[leader->endpoint] : leader.status();
+    auto& bounds =
+        results.emplace_back(asked.ok() ? listed.at({leader->topic, leader->partition}) : asked);
+    if (bounds.ok() && !bounds->Check().ok()) bounds = bounds->Check();
+  }
+  co_return results;
+}
+
+Future<std::vector<std::string>> DescribeWriters(SourceCluster& source, SourceLeader leader,
+                                                 bool only_open) {
+  kafka::DescribeProducersRequest request;
+  request.topics.push_back({leader.topic, {leader.partition}});
+  const auto response = co_await source.Call(leader.endpoint, std::move(request), 0, 0);
+  std::vector<std::string> writers;
+  if (!response.ok() || response->topics.empty() || response->topics[0].partitions.empty())
+    co_return writers;
+  auto producers = response->topics[0].partitions[0].active_producers;
+  std::erase_if(producers,
+                [&](const auto& each) { return only_open && each.current_txn_start_offset < 0; });
+  std::ranges::sort(producers, std::greater(),
+                    [](const auto& each) { return each.last_timestamp; });
+  producers.resize(std::min<size_t>(producers.size(), 3));
+  if (producers.empty()) co_return writers;
+  kafka::ListTransactionsRequest list;
+  for (const auto& producer : producers) list.producer_id_filters.push_back(producer.producer_id);
+  std::vector<Future<absl::StatusOr<kafka::ListTransactionsResponse>>> calls;
+  for (const auto& [id, endpoint] : source.metadata()->brokers)
+    calls.push_back(source.Call(endpoint, list, 0, 0));
+  std::map<int64_t, std::string> names;
+  for (auto& call : calls) {
+    const auto listed = (co_await call).value_or(kafka::ListTransactionsResponse());
+    for (const auto& each : listed.transaction_states)
+      names[each.producer_id] = " with the transactional id " + SourceText(each.transactional_id);
+  }
+  for (const auto& producer : producers) {
+    writers.push_back(absl::StrCat("producer ", producer.producer_id, names[producer.producer_id]));
+    const int64_t age_ms = source.executor().clock().WallNow().unix_millis() -
+                           std::max<int64_t>(producer.last_timestamp, 0);
+    if (!only_open && producer.last_timestamp > 0)
+      absl::StrAppend(&writers.back(), ", whose last record is ",
+                      std::max<int64_t>(age_ms, 0) / 1000, " s old");
+  }
+  co_return writers;
+}
+
+}  // namespace conclave::link

@@ -1,0 +1,39 @@
+#ifndef CONCLAVE_BROKER_LINK_SOURCE_SOURCE_OFFSETS_H_
+#define CONCLAVE_BROKER_LINK_SOURCE_SOURCE_OFFSETS_H_
+
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "broker/link/source/source_cluster.h"
+#include "broker/link/source/source_metadata.h"
+#include "common/base/executor/future.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/strong_int.h"
+
+namespace conclave::link {
+
+// The log start, the last stable offset and the high watermark of a partition of the source.
+struct SourceBounds {
+  // Returns an error unless all three are offsets that a link accepts.
+  absl::Status Check() const;
+
+  Offset start{-1};
+  Offset stable_end{-1};
+  Offset end{-1};
+};
+
+// Returns one result for each partition. It sends three requests to each leader. A partition gets
+// an error if its leader has another epoch, or does not know its high watermark yet (KIP-207).
+Future<std::vector<absl::StatusOr<SourceBounds>>> ReadBounds(
+    SourceCluster& source, std::vector<absl::StatusOr<SourceLeader>> leaders);
+
+// Describes up to three producers of a partition to an operator: those with an open transaction,
+// or those that have written last. The result is empty if the source does not name them.
+Future<std::vector<std::string>> DescribeWriters(SourceCluster& source, SourceLeader leader,
+                                                 bool only_open);
+
+}  // namespace conclave::link
+
+#endif  // CONCLAVE_BROKER_LINK_SOURCE_SOURCE_OFFSETS_H_

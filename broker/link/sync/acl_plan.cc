@@ -1,0 +1,99 @@
+#include "broker/link/sync/acl_plan.h"
+
+#include <algorithm>
+#include <string_view>
+#include <tuple>
+
+#include "absl/strings/str_cat.h"
+#include "broker/link/source/source_metadata.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/metadata/acl.h"
+#include "common/data/metadata/certificate_subject.h"
+
+namespace conclave::link {
+namespace {
+
+// The key has the type, the name, and whether the name is a prefix.
+using AclIndex =
+    std::multimap<std::tuple<v1::ResourceType, std::string_view, bool>, const v1::Acl*>;
+
+// `prefix_lengths` has the lengths of all prefixes in the index.
+std::vector<const v1::Acl*> ApplyingAcls(const AclIndex& index,
+                                         const std::set<size_t>& prefix_lengths,
+                                         const AclResource& resource) {
+  std::vector<const v1::Acl*> applying;
+  const auto add = [&](std::string_view name, bool prefixed) {
+    for (auto [found, end] = index.equal_range({resource.first, name, prefixed}); found != end;
+         ++found)
+      applying.push_back(found->second);
+  };
+  const std::string_view name = resource.second;
+  add(name, false);
+  add("*", false);
+  for (auto length = prefix_lengths.begin();
+       length != prefix_lengths.end() && *length <= name.size(); ++length)
+    add(name.substr(0, *length), true);
+  // The caller must know all that deny before it adds one that allows.
+  std::ranges::stable_partition(applying, &v1::Acl::deny);
+  return applying;
+}
+
+void PlanResource(const AclResource& resource, const std::vector<const v1::Acl*>& applying,
+                  bool with_wildcards, AclPlan& plan) {
+  AclSet& wanted = plan.wanted[resource];
+  bool lacks_deny = false;
+  for (const v1::Acl* original : applying) {
+    v1::Acl acl = *original;
+    acl.set_name(resource.second);
+    acl.set_prefixed(false);
+    const bool is_wildcard =
+        original->prefixed() || original->name() == "*" || acl.principal() == "User:*";
+    absl::Status valid = CheckSourceAcl(acl);
+    valid.Update(CheckAcl(*original));
+    if (!valid.ok()) {
+      lacks_deny = lacks_deny || acl.deny();
+      plan.omissions.insert(absl::StrCat(
+          "the ACL '", SourceText(ToText(*original)), "' is not copied",
+          acl.deny() ? ", and neither is any ACL that allows something on the same names: " : ": ",
+          SourceText(std::string(valid.message()))));
+    } else if (!acl.deny() && is_wildcard && !with_wildcards) {
+      plan.wildcards.Add(*original);
+    } else if (acl.deny() || !lacks_deny) {
+      wanted.Add(acl);
+    }
+  }
+}
+
+}  // namespace
+
+absl::Status CheckSourceAcl(const v1::Acl& acl) {
+  RETURN_IF_ERROR(CheckAcl(acl));
+  return CheckSubject(acl.principal().substr(kUserPrefix.size()));
+}
+
+absl::StatusOr<AclPlan> AclPlan::Make(const std::vector<v1::Acl>& source,
+                                      const std::set<AclResource>& resources, bool with_wildcards) {
+  constexpr size_t kMaxApplyingAcls = 500'000;
+  AclIndex index;
+  std::set<size_t> prefix_lengths;
+  for (const v1::Acl& acl : source) {
+    index.insert({{acl.resource_type(), acl.name(), acl.prefixed()}, &acl});
+    if (acl.prefixed()) prefix_lengths.insert(acl.name().size());
+  }
+  AclPlan plan;
+  size_t count = 0;
+  for (const AclResource& resource : resources) {
+    // An ACL for a group with this name would apply to all groups.
+    if (resource.second == "*") continue;
+    const auto applying = ApplyingAcls(index, prefix_lengths, resource);
+    if (count += applying.size(); count > kMaxApplyingAcls)
+      return MakeError(v1::POLICY_VIOLATION,
+                       "too many ACLs of the source apply to the linked topics and groups. Use "
+                       "--acls none, and create ACLs with prefixes instead");
+    PlanResource(resource, applying, with_wildcards, plan);
+  }
+  return plan;
+}
+
+}  // namespace conclave::link

@@ -1,0 +1,111 @@
+#include "broker/link/sync/acl_sync.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <set>
+
+#include "absl/strings/str_cat.h"
+#include "broker/link/source/source_metadata.h"
+#include "broker/link/source/source_settings.h"
+#include "broker/link/sync/acl_plan.h"
+#include "common/base/error/coroutine_macros.h"
+#include "common/data/link/linked_topics.h"
+#include "common/data/metadata/acl.h"
+#include "common/data/metadata/image.h"
+#include "conclave/v1/link_records.pb.h"
+#include "conclave/v1/link_updates.pb.h"
+#include "conclave/v1/security_records.pb.h"
+
+namespace conclave::link {
+namespace {
+
+std::set<AclResource> LinkedResources(const LinkEnds& ends, const CopiedGroups& groups,
+                                      std::vector<std::string>& omissions) {
+  std::set<AclResource> resources;
+  for (const auto& [name, topic] : CopiedTopicsOf(ends.local.image(), ends.link.id())) {
+    if (ends.source.metadata()->GetTopic(name, topic.record.source_topic_id()).ok())
+      resources.emplace(v1::RESOURCE_TYPE_TOPIC, name);
+  }
+  for (const auto& [name, group] : groups) {
+    if (!group.error.ok() || group.HasMoved()) continue;
+    if (group.has_other_topics) {
+      omissions.push_back(absl::StrCat(
+          "the ACLs of group ", SourceText(name),
+          " are not copied, because the group also reads topics here that are not linked"));
+    } else {
+      resources.emplace(v1::RESOURCE_TYPE_GROUP, name);
+    }
+  }
+  return resources;
+}
+
+std::vector<v1::UpdateLinkRequest> AclRequests(const MetadataImage& image, uint64_t link,
+                                               const AclPlan& plan) {
+  constexpr int kAclsAtOnce = 2000;
+  std::vector<v1::UpdateLinkRequest> requests;
+  if (image.links().Find(link) == nullptr) return requests;
+  std::set<AclResource> with_removals;
+  for (const v1::Acl& acl : image.links().AclsOf(link).ToList()) {
+    const auto wanted = plan.wanted.find({acl.resource_type(), acl.name()});
+    if (wanted != plan.wanted.end() && !wanted->second.Contains(acl))
+      with_removals.insert(wanted->first);
+  }
+  int count = kAclsAtOnce;
+  for (const auto& [resource, wanted] : plan.wanted) {
+    const std::vector<v1::Acl> acls = wanted.ToList();
+    if (!with_removals.contains(resource) && std::ranges::all_of(acls, [&](const auto& acl) {
+          return image.security().acls->Contains(acl);
+        }))
+      continue;
+    if (count >= kAclsAtOnce) {
+      requests.emplace_back().set_link_id(link);
+      count = 0;
+    }
+    v1::UpdateLinkRequest::Resource& changed = *requests.back().add_resources();
+    changed.set_type(resource.first);
+    changed.set_name(resource.second);
+    changed.mutable_acls()->Add(acls.begin(), acls.end());
+    count += 1 + changed.acls_size();
+  }
+  return requests;
+}
+
+}  // namespace
+
+Future<absl::StatusOr<std::vector<std::string>>> SyncAcls(const LinkEnds& ends,
+                                                          const CopiedGroups& groups) {
+  std::vector<std::string> omissions;
+  const v1::LinkAcls choice = ends.link.settings().acls();
+  if (choice == v1::LINK_ACLS_NONE) co_return omissions;
+  CO_ASSIGN_OR_RETURN(const auto acls, co_await ReadAcls(ends.source));
+  if (!acls || (acls->empty() && ends.local.image().security().acls->size() == 0))
+    co_return omissions;
+  CO_ASSIGN_OR_RETURN(const AclPlan plan,
+                      AclPlan::Make(*acls, LinkedResources(ends, groups, omissions),
+                                    choice == v1::LINK_ACLS_WILDCARDS));
+  omissions.insert(omissions.end(), plan.omissions.begin(), plan.omissions.end());
+  for (const v1::Acl& acl : plan.wildcards.ToList()) {
+    // The link's own permissions at the source are of no use here.
+    if (ends.local.image().security().acls->Contains(acl) ||
+        acl.principal() == ends.source.principal())
+      continue;
+    omissions.push_back(
+        absl::StrCat("the ACL '", SourceText(ToText(acl)),
+                     "' has a wildcard. Create it here, or run 'conclave link alter ",
+                     ends.link.name(), " --acls wildcards'"));
+  }
+  for (const v1::UpdateLinkRequest& request :
+       AclRequests(ends.local.image(), ends.link.id(), plan)) {
+    CO_ASSIGN_OR_RETURN(const auto response, co_await ends.local.Update(request));
+    for (int i = 0; i < request.resources_size(); ++i) {
+      if (response.results(i).code() == v1::NONE) continue;
+      omissions.push_back(absl::StrCat(
+          "the ACLs of ",
+          SourceText(DescribeResource(request.resources(i).type(), request.resources(i).name())),
+          " are not copied: ", response.results(i).message()));
+    }
+  }
+  co_return omissions;
+}
+
+}  // namespace conclave::link

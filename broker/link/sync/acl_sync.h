@@ -1,0 +1,22 @@
+#ifndef CONCLAVE_BROKER_LINK_SYNC_ACL_SYNC_H_
+#define CONCLAVE_BROKER_LINK_SYNC_ACL_SYNC_H_
+
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "broker/link/sync/local_cluster.h"
+#include "broker/link/sync/offset_sync.h"
+#include "common/base/executor/future.h"
+#include "common/base/types/strong_int.h"
+
+namespace conclave::link {
+
+// Copies the ACLs of the linked topics, and of those `groups` that have not moved and that read
+// only linked topics here. Returns texts for operators that name the ACLs which it has left out.
+Future<absl::StatusOr<std::vector<std::string>>> SyncAcls(const LinkEnds& ends,
+                                                          const CopiedGroups& groups);
+
+}  // namespace conclave::link
+
+#endif  // CONCLAVE_BROKER_LINK_SYNC_ACL_SYNC_H_

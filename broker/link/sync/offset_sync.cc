@@ -1,0 +1,112 @@
+#include "broker/link/sync/offset_sync.h"
+
+#include <algorithm>
+#include <deque>
+
+#include "broker/link/source/source_groups.h"
+#include "common/base/error/coroutine_macros.h"
+#include "common/base/types/ids.h"
+#include "common/data/link/name_filter.h"
+#include "conclave/v1/group.pb.h"
+
+namespace conclave::link {
+namespace {
+
+// The offsets of a group go to its coordinator in requests of about this size.
+constexpr size_t kOffsetRequestBytes = 256 << 10;
+constexpr size_t kMaxOffsetMetadataBytes = 32 << 10;
+constexpr size_t kCopiedGroupsAtOnce = 32;
+
+struct OffsetRound {
+  using Key = std::pair<std::string, int32_t>;
+
+  v1::CopyOffsetsRequest::Offset OffsetFor(const std::string& group, const Key& key,
+                                           const SourceGroup::Commit& commit) const {
+    const LinkedTopic& topic = topics.at(key.first);
+    v1::CopyOffsetsRequest::Offset offset;
+    offset.set_topic_id(topic.id.ToBytes());
+    offset.set_partition(key.second);
+    // An offset has a meaning here only if the copy agrees with the present leader of the source.
+    const auto copy = copies.find({topic.id, PartitionIndex(key.second)});
+    const auto leader =
+        ends.source.metadata()->GetLeader(key.first, topic.record.source_topic_id(), key.second);
+    if (copy == copies.end() || !leader.ok() || !copy->second.has_agreed_source_epoch() ||
+        copy->second.agreed_source_epoch() < leader->epoch)
+      return offset;
+    offset.set_offset(std::min(commit.offset, copy->second.copied_end()));
+    if (offset.offset() == commit.offset && commit.metadata.size() <= kMaxOffsetMetadataBytes)
+      offset.set_metadata(commit.metadata);
+    if (previous.contains(group) && previous.at(group).positions.contains(key)) {
+      if (const auto stored = previous.at(group).positions.at(key).here)
+        offset.set_previous(*stored);
+    }
+    return offset;
+  }
+
+  Future<bool> Copy(const std::string& name, const SourceGroup& source, CopiedGroup& copied) const {
+    copied.error = source.error;
+    copied.has_members_at_source = source.has_members;
+    for (auto next = source.offsets.begin(); next != source.offsets.end() && copied.error.ok();) {
+      v1::CopyOffsetsRequest request;
+      request.set_group(name);
+      request.set_link_id(ends.link.id());
+      auto sent = next;
+      for (size_t bytes = 0; next != source.offsets.end() && bytes < kOffsetRequestBytes; ++next)
+        bytes +=
+            500 +
+            (*request.add_offsets() = OffsetFor(name, next->first, next->second)).metadata().size();
+      const auto response = co_await ends.local.CopyOffsets(std::move(request));
+      copied.error = response.status();
+      if (!response.ok()) break;
+      copied.has_members_here = response->has_members();
+      copied.has_other_topics = response->has_other_topics();
+      for (const v1::CopyOffsetsResponse::Stored& stored : response->offsets()) {
+        copied.positions[sent->first] = {
+            sent->second.offset,
+            stored.has_offset() ? std::optional(stored.offset()) : std::nullopt,
+            stored.has_moved()};
+        ++sent;
+      }
+    }
+    co_return true;
+  }
+
+  const LinkEnds& ends;
+  const LinkedTopics& topics;
+  const CopiedGroups& previous;
+  const CopyReports copies;
+};
+
+}  // namespace
+
+bool CopiedGroup::HasMoved() const {
+  return has_members_here ||
+         std::ranges::any_of(positions, [](const auto& entry) { return entry.second.has_moved; });
+}
+
+Future<absl::StatusOr<CopiedGroups>> SyncOffsets(const LinkEnds& ends, const LinkedTopics& topics,
+                                                 const CopiedGroups& previous,
+                                                 bool requires_stable) {
+  CopiedGroups copied;
+  if (topics.empty()) co_return copied;
+  const NameFilter filter(ends.link.settings());
+  const GroupQuery query{[&](const std::string& group) { return filter.SelectsGroup(group); },
+                         [&](const std::string& topic) { return topics.contains(topic); },
+                         requires_stable};
+  CO_ASSIGN_OR_RETURN(auto groups, co_await ReadGroups(ends.source, query));
+  std::erase_if(groups, [](const auto& entry) {
+    return entry.second.offsets.empty() && entry.second.error.ok();
+  });
+  if (groups.empty()) co_return copied;
+  const OffsetRound round{ends, topics, previous,
+                          co_await ends.local.DescribeCopies(ends.link.id())};
+  std::deque<Future<bool>> running;
+  for (const auto& group : groups) {
+    running.push_back(round.Copy(group.first, group.second, copied[group.first]));
+    for (; running.size() >= kCopiedGroupsAtOnce; running.pop_front()) co_await running.front();
+  }
+  for (auto& each : running) co_await each;
+  co_return copied;
+}
+
+}  // namespace conclave::link

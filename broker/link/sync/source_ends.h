@@ -1,0 +1,38 @@
+#ifndef CONCLAVE_BROKER_LINK_SYNC_SOURCE_ENDS_H_
+#define CONCLAVE_BROKER_LINK_SYNC_SOURCE_ENDS_H_
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "broker/link/source/source_cluster.h"
+#include "broker/link/source/source_metadata.h"
+#include "broker/link/source/source_offsets.h"
+#include "common/base/executor/future.h"
+#include "common/base/types/strong_int.h"
+#include "common/data/link/linked_topics.h"
+#include "conclave/v1/link_reports.pb.h"
+
+namespace conclave::link {
+
+// The leader and the offsets of one partition of the source.
+struct SourceEnd {
+  absl::StatusOr<SourceLeader> leader;
+  absl::StatusOr<SourceBounds> bounds;
+};
+
+// The partitions of each topic in their order, by the name of the topic.
+using SourceEnds = std::map<std::string, std::vector<SourceEnd>>;
+
+// Returns an entry for each partition that a topic has here or at the source.
+Future<SourceEnds> ReadSourceEnds(SourceCluster& source, const LinkedTopics& topics);
+
+// Returns up to 20 promoted topics for which the source has records beyond the promoted ends. For a
+// topic whose ends the source does not report, it keeps the entry of `previous`.
+Future<std::vector<v1::LateWrites>> FindLateWrites(SourceCluster& source, LinkedTopics topics,
+                                                   std::vector<v1::LateWrites> previous);
+
+}  // namespace conclave::link
+
+#endif  // CONCLAVE_BROKER_LINK_SYNC_SOURCE_ENDS_H_

@@ -1,0 +1,38 @@
+#ifndef CONCLAVE_BROKER_LINK_SYNC_TOPIC_SYNC_H_
+#define CONCLAVE_BROKER_LINK_SYNC_TOPIC_SYNC_H_
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "broker/link/source/source_metadata.h"
+#include "broker/link/sync/local_cluster.h"
+#include "common/base/executor/future.h"
+#include "common/base/types/strong_int.h"
+#include "common/data/metadata/image.h"
+#include "conclave/v1/link_records.pb.h"
+
+namespace conclave::link {
+
+// The number of topics whose settings one request reads or changes.
+inline constexpr size_t kTopicsAtOnce = 100;
+
+struct TopicOmissions {
+  // Why a selected topic is missing here, or does not follow the source, by the name of the topic.
+  std::map<std::string, std::string> topics;
+  // Each text names a setting whose value Conclave does not accept.
+  std::vector<std::string> settings;
+};
+
+// Returns the topics of the source that the link copies or should add.
+std::vector<std::string> SelectedTopics(const MetadataImage& image, const v1::LinkRecord& link,
+                                        const SourceMetadata& source);
+
+// Creates the selected topics, and gives them the partitions and the settings that they have at the
+// source. The metadata of the source must be fresh.
+Future<absl::StatusOr<TopicOmissions>> SyncTopics(const LinkEnds& ends);
+
+}  // namespace conclave::link
+
+#endif  // CONCLAVE_BROKER_LINK_SYNC_TOPIC_SYNC_H_

@@ -1,0 +1,31 @@
+#ifndef CONCLAVE_COMMON_DATA_LINK_COPY_REPORTS_H_
+#define CONCLAVE_COMMON_DATA_LINK_COPY_REPORTS_H_
+
+#include <algorithm>
+#include <cstdint>
+
+#include "common/base/types/ids.h"
+#include "common/base/types/strong_int.h"
+#include "common/data/metadata/image.h"
+#include "common/data/metadata/partition.h"
+#include "conclave/v1/link_reports.pb.h"
+
+namespace conclave {
+
+// A link counts as failing when its brokers have retried for this many milliseconds.
+inline constexpr int64_t kLinkFailingMs = 15'000;
+
+// Returns the number of offsets that the copy lacks; 0 if the end of the source is not known.
+inline int64_t LagOf(const v1::CopyReport& report) {
+  return std::max<int64_t>(
+      report.source_end() - std::max(report.copied_end(), report.source_start()), 0);
+}
+
+inline bool IsFromPresentLeader(const MetadataImage& image, const v1::CopyReport& report) {
+  const Partition* partition = image.FindPartition(PartitionIdIn(report));
+  return partition != nullptr && partition->leader_epoch == LeaderEpoch(report.leader_epoch());
+}
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_DATA_LINK_COPY_REPORTS_H_

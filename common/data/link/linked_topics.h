@@ -1,0 +1,31 @@
+#ifndef CONCLAVE_COMMON_DATA_LINK_LINKED_TOPICS_H_
+#define CONCLAVE_COMMON_DATA_LINK_LINKED_TOPICS_H_
+
+#include <cstdint>
+#include <map>
+#include <string>
+
+#include "common/base/types/ids.h"
+#include "common/base/types/strong_int.h"
+#include "common/data/metadata/image.h"
+#include "conclave/v1/link_records.pb.h"
+
+namespace conclave {
+
+// What the metadata says about one topic of a link. It stays valid when the metadata changes.
+struct LinkedTopic {
+  TopicId id;
+  int32_t partitions = 0;
+  v1::LinkedTopicRecord record;
+};
+
+using LinkedTopics = std::map<std::string, LinkedTopic>;
+
+// Returns the topics that a link copies or has promoted, by their names.
+LinkedTopics LinkedTopicsOf(const MetadataImage& image, uint64_t link);
+// Returns only those that are not promoted.
+LinkedTopics CopiedTopicsOf(const MetadataImage& image, uint64_t link);
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_DATA_LINK_LINKED_TOPICS_H_

@@ -1,0 +1,112 @@
+#include "controller/link/copied_acls.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/strings/str_cat.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/base/types/strong_int.h"
+#include "common/data/link/name_filter.h"
+#include "common/data/metadata/acl.h"
+#include "common/data/metadata/acl_set.h"
+#include "common/data/metadata/topic.h"
+#include "conclave/v1/access.pb.h"
+#include "conclave/v1/security_records.pb.h"
+#include "controller/core/base/batch_builder.h"
+
+namespace conclave::controller {
+namespace {
+
+// Operators can still add ACLs when a source has used up this number.
+constexpr size_t kMaxAclsForLinks = 90'000;
+
+absl::Status CheckResource(const MetadataImage& image, const v1::LinkRecord& link,
+                           const NameFilter& filter,
+                           const v1::UpdateLinkRequest::Resource& resource) {
+  const Topic* topic = image.FindTopic(resource.name());
+  const bool is_linked =
+      resource.type() == v1::RESOURCE_TYPE_TOPIC
+          ? topic != nullptr && image.links().CopyingLinkOf(topic->id) == link.id()
+          : resource.type() == v1::RESOURCE_TYPE_GROUP && !link.is_finished() &&
+                filter.SelectsGroup(resource.name());
+  // An ACL for a group with the name "*" would apply to all groups.
+  if (!is_linked || resource.name() == "*" || link.settings().acls() == v1::LINK_ACLS_NONE)
+    return MakeError(v1::POLICY_VIOLATION, "the link may not change these ACLs");
+  for (const v1::Acl& acl : resource.acls()) {
+    RETURN_IF_ERROR(CheckAcl(acl));
+    if (acl.prefixed() || acl.resource_type() != resource.type() || acl.name() != resource.name())
+      return MakeError(v1::INVALID_REQUEST, "a copied ACL must name only its own topic or group");
+  }
+  return absl::OkStatus();
+}
+
+// Only the first batches of a change may be committed. This order of the records ensures that no
+// part of the change allows more than the state before it or the state after it.
+Batches CopiedAclBatches(uint64_t link, const std::vector<v1::Acl>& added,
+                         const std::vector<v1::Acl>& removed, Now now) {
+  Batches batches;
+  size_t bytes = kMaxBatchBytes;
+  for (const auto& [removes, deny] :
+       {std::pair(true, false), {false, true}, {true, true}, {false, false}}) {
+    for (const v1::Acl& acl : removes ? removed : added) {
+      if (acl.deny() != deny) continue;
+      if (bytes >= kMaxBatchBytes) {
+        batches.emplace_back().set_appended_unix_ms(now.wall.unix_millis());
+        bytes = 0;
+      }
+      bytes += 3 * acl.ByteSizeLong();
+      v1::AclRecord& record = *batches.back().add_records()->mutable_acl();
+      *record.mutable_acl() = acl;
+      record.set_removed(removes);
+      if (removes) continue;
+      // The mark must be in the same batch, or the link might not be able to remove the ACL.
+      v1::CopiedAclRecord& mark = *batches.back().add_records()->mutable_copied_acl();
+      *mark.mutable_acl() = acl;
+      mark.set_link_id(link);
+    }
+  }
+  return batches;
+}
+
+}  // namespace
+
+Change<v1::UpdateLinkResponse> ReplaceCopiedAcls(const MetadataImage& image,
+                                                 const v1::LinkRecord& link,
+                                                 const v1::UpdateLinkRequest& request, Now now) {
+  const AclSet& present = *image.security().acls;
+  const NameFilter filter(link.settings());
+  v1::UpdateLinkResponse response;
+  std::set<std::pair<v1::ResourceType, std::string>> replaced;
+  AclSet wanted;
+  std::vector<v1::Acl> added;
+  for (const v1::UpdateLinkRequest::Resource& resource : request.resources()) {
+    absl::Status valid = CheckResource(image, link, filter, resource);
+    const auto is_new = [&](const v1::Acl& acl) { return !present.Contains(acl); };
+    const size_t count =
+        valid.ok() ? static_cast<size_t>(std::ranges::count_if(resource.acls(), is_new)) : 0;
+    if (count > 0 && present.size() + added.size() + count > kMaxAclsForLinks)
+      valid =
+          MakeError(v1::POLICY_VIOLATION,
+                    absl::StrCat("the cluster would have more than ", kMaxAclsForLinks,
+                                 " ACLs. Use --acls none, and create ACLs with prefixes instead"));
+    *response.add_results() = ErrorFromStatus(valid);
+    if (!valid.ok()) continue;
+    replaced.emplace(resource.type(), resource.name());
+    for (const v1::Acl& acl : resource.acls()) {
+      if (wanted.Add(acl) && is_new(acl)) added.push_back(acl);
+    }
+  }
+  std::vector<v1::Acl> removed = image.links().AclsOf(link.id()).ToList();
+  std::erase_if(removed, [&](const v1::Acl& acl) {
+    return wanted.Contains(acl) || !replaced.contains({acl.resource_type(), acl.name()});
+  });
+  return {CopiedAclBatches(link.id(), added, removed, now), std::move(response)};
+}
+
+}  // namespace conclave::controller

@@ -1,0 +1,19 @@
+#ifndef CONCLAVE_CONTROLLER_LINK_COPIED_ACLS_H_
+#define CONCLAVE_CONTROLLER_LINK_COPIED_ACLS_H_
+
+#include "common/data/metadata/image.h"
+#include "conclave/v1/link_records.pb.h"
+#include "conclave/v1/link_updates.pb.h"
+#include "controller/core/base/change.h"
+
+namespace conclave::controller {
+
+// Replaces the ACLs that the link has copied for the resources of the request. Each resource gets
+// its own result, and gets all its changes or none. ACLs that operators have created stay.
+Change<v1::UpdateLinkResponse> ReplaceCopiedAcls(const MetadataImage& image,
+                                                 const v1::LinkRecord& link,
+                                                 const v1::UpdateLinkRequest& request, Now now);
+
+}  // namespace conclave::controller
+
+#endif  // CONCLAVE_CONTROLLER_LINK_COPIED_ACLS_H_

@@ -1,0 +1,182 @@
+#include "controller/link/linked_topics.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/base/random/random.h"
+#include "common/base/types/strong_int.h"
+#include "common/data/link/followed_settings.h"
+#include "common/data/link/name_filter.h"
+#include "common/data/metadata/topic.h"
+#include "conclave/v1/metadata_records.pb.h"
+#include "controller/core/base/batch_builder.h"
+#include "controller/core/topics/creation_limits.h"
+#include "controller/core/topics/partition_creation.h"
+#include "controller/core/topics/topic_changes.h"
+#include "controller/core/topics/topic_creation.h"
+
+namespace conclave::controller {
+namespace {
+
+// Plans the changes of one request on a copy of the metadata, so that each sees the earlier ones.
+class TopicFollower {
+ public:
+  using Wanted = v1::UpdateLinkRequest::Topic;
+
+  TopicFollower(const MetadataImage& image, const ReplicaReports& reports,
+                const v1::LinkRecord& link, Now now)
+      : image_(image),
+        reports_(reports),
+        link_(link),
+        now_(now),
+        random_(link.id() ^ image.position().index.value() ^
+                (static_cast<uint64_t>(now.wall.unix_millis()) << 20)) {}
+
+  absl::Status Follow(const Wanted& wanted) {
+    const Topic* topic = image_.FindTopic(wanted.name());
+    if (topic == nullptr || image_.links().CopyingLinkOf(topic->id) != link_.id()) {
+      if (link_.is_finished() || std::ranges::count(link_.promoted_topics(), wanted.name()) > 0 ||
+          !filter_.SelectsTopic(wanted.name()))
+        return MakeError(v1::POLICY_VIOLATION, "the link does not select the topic any more");
+      RETURN_IF_ERROR(topic == nullptr ? Create(wanted) : TakeOver(*topic, wanted));
+    }
+    RETURN_IF_ERROR(AddPartitions(*image_.FindTopic(wanted.name()), wanted));
+    return Configure(*image_.FindTopic(wanted.name()), wanted);
+  }
+
+  Batches TakeBatches() { return std::move(batches_); }
+
+ private:
+  static ConfigMap SettingsOf(const Wanted& wanted) {
+    return {wanted.configs().begin(), wanted.configs().end()};
+  }
+
+  absl::Status Add(Batches batches) {
+    for (v1::MetadataBatch& batch : batches) {
+      RETURN_IF_ERROR(image_.Apply({image_.position().index + 1, image_.position().term}, batch));
+      batches_.push_back(std::move(batch));
+    }
+    return absl::OkStatus();
+  }
+
+  v1::MetadataRecord LinkingRecord(const std::string& topic_id, const Wanted& wanted) const {
+    v1::MetadataRecord record;
+    record.mutable_linked_topic()->set_topic_id(topic_id);
+    record.mutable_linked_topic()->set_link_id(link_.id());
+    record.mutable_linked_topic()->set_source_topic_id(wanted.source_topic_id());
+    return record;
+  }
+
+  absl::Status Create(const Wanted& wanted) {
+    v1::CreateTopicsRequest request;
+    v1::NewTopic& topic = *request.add_topics();
+    topic.set_name(wanted.name());
+    topic.set_partitions(std::min(wanted.partitions(), kMaxPartitionsPerRequest));
+    const ConfigMap own =
+        MissingSettings(SettingsOf(wanted), {}, image_.DefaultsOfTopic(wanted.name()));
+    topic.mutable_configs()->insert(own.begin(), own.end());
+    auto change = CreateTopics(image_, reports_, request, Requester::kUser, random_, now_);
+    RETURN_IF_ERROR(StatusFromError(change.response.topics(0).error()));
+    // One batch creates the topic and links it, so that no producer can write in between.
+    *change.batches.back().add_records() =
+        LinkingRecord(change.response.topics(0).topic_id(), wanted);
+    return Add(std::move(change.batches));
+  }
+
+  absl::Status TakeOver(const Topic& topic, const Wanted& wanted) {
+    if (const v1::LinkRecord* other = image_.links().Find(image_.links().CopyingLinkOf(topic.id)))
+      return MakeError(
+          v1::TOPIC_ALREADY_EXISTS,
+          absl::StrCat("the link \"", other->name(),
+                       "\" copies a topic with this name. Exclude it from one of the links"));
+    if (std::ranges::count(link_.topics_to_take_over(), topic.id.ToBytes()) == 0) {
+      return MakeError(v1::TOPIC_ALREADY_EXISTS,
+                       "a topic with this name exists here. Delete that topic, exclude it with "
+                       "'conclave link alter --exclude-topics', or create a link with --take-over");
+    }
+    if (static_cast<int32_t>(topic.partitions.size()) > wanted.partitions()) {
+      return MakeError(
+          v1::INVALID_PARTITIONS,
+          absl::StrCat("it has ", topic.partitions.size(), " partitions here, but only ",
+                       wanted.partitions(),
+                       " at the source. Add partitions at the source, or delete the topic here"));
+    }
+    BatchBuilder builder(now_.wall);
+    builder.Add(LinkingRecord(topic.id.ToBytes(), wanted));
+    return Add(builder.Take());
+  }
+
+  absl::Status AddPartitions(const Topic& topic, const Wanted& wanted) {
+    const auto present = static_cast<int32_t>(topic.partitions.size());
+    if (present >= wanted.partitions()) return absl::OkStatus();
+    v1::CreatePartitionsRequest request;
+    request.set_topic(topic.name);
+    request.set_partitions(std::min(wanted.partitions(), present + kMaxPartitionsPerRequest));
+    ASSIGN_OR_RETURN(auto change, CreatePartitions(image_, reports_, request, random_, now_));
+    return Add(std::move(change.batches));
+  }
+
+  absl::Status Configure(const Topic& topic, const Wanted& wanted) {
+    const ConfigMap missing = MissingSettings(SettingsOf(wanted), topic.own_configs, topic.configs);
+    if (missing.empty()) return absl::OkStatus();
+    v1::AlterConfigsRequest request;
+    request.set_resource(v1::CONFIG_RESOURCE_TOPIC);
+    request.set_name(topic.name);
+    request.set_allow_deletion(true);
+    request.mutable_set()->insert(missing.begin(), missing.end());
+    ASSIGN_OR_RETURN(auto change, AlterConfigs(image_, reports_, request, now_));
+    return Add(std::move(change.batches));
+  }
+
+  MetadataImage image_;
+  const ReplicaReports& reports_;
+  const v1::LinkRecord& link_;
+  const NameFilter filter_{link_.settings()};
+  const Now now_;
+  Random random_;
+  Batches batches_;
+};
+
+}  // namespace
+
+Change<v1::UpdateLinkResponse> FollowTopics(const MetadataImage& image,
+                                            const ReplicaReports& reports,
+                                            const v1::LinkRecord& link,
+                                            const v1::UpdateLinkRequest& request, Now now) {
+  TopicFollower follower(image, reports, link, now);
+  v1::UpdateLinkResponse response;
+  for (const auto& topic : request.topics())
+    *response.add_results() = ErrorFromStatus(follower.Follow(topic));
+  return {follower.TakeBatches(), std::move(response)};
+}
+
+absl::Status CheckNotFollowed(const MetadataImage& image, const v1::AlterConfigsRequest& request) {
+  const Topic* topic = image.FindTopic(request.name());
+  if (topic == nullptr) return absl::OkStatus();
+  std::set<std::string> changed;
+  for (const std::string& key : request.unset()) {
+    if (topic->own_configs.contains(key)) changed.insert(key);
+  }
+  for (const auto& [key, value] : request.set()) {
+    if (!topic->configs.contains(key) || topic->configs.at(key) != value) changed.insert(key);
+  }
+  const auto followed = std::ranges::find_if(changed, IsFollowedSetting);
+  const absl::Status linked = image.links().CheckNotLinked(topic->id, topic->name);
+  if (followed == changed.end() || linked.ok()) return absl::OkStatus();
+  return MakeError(v1::POLICY_VIOLATION,
+                   absl::StrCat("cannot change ", *followed, ": ", linked.message()));
+}
+
+absl::Status CheckNotFollowed(const MetadataImage& image,
+                              const v1::CreatePartitionsRequest& request) {
+  const Topic* topic = image.FindTopic(request.topic());
+  return topic == nullptr ? absl::OkStatus() : image.links().CheckNotLinked(topic->id, topic->name);
+}
+
+}  // namespace conclave::controller
