@@ -362,6 +362,42 @@ groups:
           description: >-
             The logs of these replicas grow until compaction works again. Run 'conclave cluster
             health' to see the partitions and the cause. The broker tries again by itself.
+      - alert: ConclaveLinkStopped
+        expr: conclave_link_stopped_partitions > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Link {{ $labels.link }} on {{ $labels.instance }} has stopped copying partitions"
+          description: >-
+            The source was truncated, or has deleted records too early. Run 'conclave link status'
+            to see the reason and the remedy.
+      - alert: ConclaveLinkFails
+        expr: conclave_link_failing > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Link {{ $labels.link }} on {{ $labels.instance }} cannot copy from its source"
+          description: >-
+            The copy gets older. Run 'conclave link status' to see the cause. The brokers try again
+            by themselves.
+      - alert: ConclaveLinkBehind
+        expr: conclave_link_lag_seconds > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Link {{ $labels.link }} on {{ $labels.instance }} is more than five minutes behind"
+          description: >-
+            A loss of the source would lose these records. Run 'conclave link status' to see whether
+            the link is paused or too slow.
+      - alert: ConclaveLinkSourceWritten
+        expr: conclave_link_late_offsets > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Link {{ $labels.link }} on {{ $labels.instance }} has left records at its source"
+          description: >-
+            The source has records of a promoted topic that were not copied. Run
+            'conclave link status' to see the topics, and stop the producers at the source.
       - alert: ConclaveBucketFails
         expr: conclave_bucket_failing > 0
         for: 5m

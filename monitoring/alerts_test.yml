@@ -183,6 +183,29 @@ tests:
           - {labels: '{alertname="ConclaveCompactionFails", instance="b3"}', value: 1}
       - {expr: *firing, eval_time: 3m, exp_samples: []}
 
+  - name: A stopped link and late writes after a minute, and a failing or slow link after 5 minutes
+    interval: 1m
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x20}
+      - {series: 'conclave_link_stopped_partitions{job="conclave", instance="b1"}', values: 1x7 0x10}
+      - {series: 'conclave_link_failing{job="conclave", instance="b1"}', values: 1x7 0x10}
+      - {series: 'conclave_link_lag_seconds{job="conclave", instance="b1"}', values: 301x7 300x10}
+      - {series: 'conclave_link_late_offsets{job="conclave", instance="b1"}', values: 1x7 0x10}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="ConclaveLinkStopped", instance="b1"}', value: 1}
+          - {labels: '{alertname="ConclaveLinkSourceWritten", instance="b1"}', value: 1}
+      - expr: *firing
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="ConclaveLinkStopped", instance="b1"}', value: 1}
+          - {labels: '{alertname="ConclaveLinkFails", instance="b1"}', value: 1}
+          - {labels: '{alertname="ConclaveLinkBehind", instance="b1"}', value: 1}
+          - {labels: '{alertname="ConclaveLinkSourceWritten", instance="b1"}', value: 1}
+      - {expr: *firing, eval_time: 10m, exp_samples: []}
+
   - name: A failing bucket and late uploads after 5 minutes
     interval: 1m
     input_series:

@@ -11,6 +11,7 @@
 #include "broker/server/metrics/bucket_metrics.h"
 #include "broker/server/metrics/directory_metrics.h"
 #include "broker/server/metrics/group_lag.h"
+#include "broker/server/metrics/link_metrics.h"
 #include "broker/server/metrics/partition_metrics.h"
 #include "broker/server/metrics/transaction_metrics.h"
 #include "common/base/metrics/metric_samples.h"
@@ -44,10 +45,10 @@ TEST(MetricsDocTest, ListsEveryMetricOnce) {
   std::set<std::string> names;
   for (const auto metrics :
        {NodeMetrics(), RequestMetrics(), broker::BrokerMetrics(), broker::BucketMetrics(),
-        broker::DirectoryMetrics(), broker::GroupMetrics(), broker::PartitionMetrics(),
-        broker::TransactionMetrics(), kafka::KafkaMetrics(), controller::ControllerMetrics(),
-        ProcessMetrics(), TlsMetrics(), security::SecurityMetrics(),
-        tools::console::ConsoleMetrics::Definitions()}) {
+        broker::LinkMetrics(), broker::DirectoryMetrics(), broker::GroupMetrics(),
+        broker::PartitionMetrics(), broker::TransactionMetrics(), kafka::KafkaMetrics(),
+        controller::ControllerMetrics(), ProcessMetrics(), TlsMetrics(),
+        security::SecurityMetrics(), tools::console::ConsoleMetrics::Definitions()}) {
     for (const Metric* metric : metrics) {
       EXPECT_TRUE(names.insert(metric->name).second) << metric->name << " is defined twice";
     }

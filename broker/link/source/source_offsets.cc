@@ -93,8 +93,9 @@ Future<std::vector<std::string>> DescribeWriters(SourceCluster& source, SourceLe
   if (!response.ok() || response->topics.empty() || response->topics[0].partitions.empty())
     co_return writers;
   auto producers = response->topics[0].partitions[0].active_producers;
-  std::erase_if(producers,
-                [&](const auto& each) { return only_open && each.current_txn_start_offset < 0; });
+  std::erase_if(producers, [&](const auto& each) {
+    return (only_open ? each.current_txn_start_offset : each.last_timestamp) < 0;
+  });
   std::ranges::sort(producers, std::greater(),
                     [](const auto& each) { return each.last_timestamp; });
   producers.resize(std::min<size_t>(producers.size(), 3));
@@ -114,7 +115,7 @@ Future<std::vector<std::string>> DescribeWriters(SourceCluster& source, SourceLe
     writers.push_back(absl::StrCat("producer ", producer.producer_id, names[producer.producer_id]));
     const int64_t age_ms = source.executor().clock().WallNow().unix_millis() -
                            std::max<int64_t>(producer.last_timestamp, 0);
-    if (!only_open && producer.last_timestamp > 0)
+    if (!only_open)
       absl::StrAppend(&writers.back(), ", whose last record is ",
                       std::max<int64_t>(age_ms, 0) / 1000, " s old");
   }

@@ -158,8 +158,9 @@ void Replica::RequestStart(Offset start) {
 }
 
 bool Replica::MustRewind(Offset offset, LeaderEpoch epoch) const {
-  // A log must continue the tier. The controller allows no rewind below the tier's end.
-  return log_->log_end() > offset && tier_.end() <= offset &&
+  // A log must continue the tier. The controller allows no rewind below the tier's end. Damaged
+  // records cannot be set aside, so such a replica must first get a role and be repaired.
+  return log_->log_end() > offset && !damage() && tier_.end() <= offset &&
          log_->last_epoch() >= LeaderEpoch(0) && log_->last_epoch() < epoch;
 }
 

@@ -378,7 +378,10 @@ class HealthAssessment {
     }
     AddPartitions(
         {v1::HEALTH_PROBLEM_RECORDS_SET_ASIDE,
-         absl::StrCat("a leader was elected that lacked ", DescribeSetAside(all.front()),
+         absl::StrCat(in_.image.links().CopyOf(all.front().partition).has_rewind()
+                          ? "a link has rewound the log to agree with its source, which removed "
+                          : "a leader was elected that lacked ",
+                      DescribeSetAside(all.front()),
                       all.size() == 1 ? "" : ", and those in the directories beside it"),
          "Read the .log files there with 'conclave dump segment --records FILE', and "
          "produce them again if you need them. Then move or delete the directory; that ends this "

@@ -1,0 +1,68 @@
+#include "broker/group/copied_offsets.h"
+
+#include <cstdint>
+#include <optional>
+
+#include "broker/group/coordinator_harness.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/strong_int.h"
+#include "common/data/metadata/link_state.h"
+#include "conclave/v1/link_records.pb.h"
+#include "gmock/gmock.h"
+
+namespace conclave::group {
+namespace {
+
+class CopiedOffsetsTest : public testing::Test {
+ protected:
+  CopiedOffsetsTest() {
+    harness_.before_load = [this] { harness_.coordinator->SetLinks(links_); };
+    harness_.FailOver();
+    Link(1);
+  }
+
+  void Link(uint64_t link, bool is_promoted = false) {
+    v1::LinkedTopicRecord record;
+    record.set_link_id(link_ = link);
+    record.set_is_promoted(is_promoted);
+    links_.SetTopic(topic_, record);
+  }
+  // Returns the offset that the group has afterwards.
+  std::optional<int64_t> Copy(int64_t offset, int64_t previous) {
+    v1::CopyOffsetsRequest request;
+    request.set_group("g");
+    request.set_link_id(link_);
+    auto& copied = *request.add_offsets();
+    copied.set_topic_id(topic_.ToBytes());
+    copied.set_offset(offset);
+    copied.set_previous(previous);
+    harness_.coordinator->CopyOffsets(++request_, request, harness_.now);
+    harness_.Run();
+    return harness_.Fetched(harness_.Fetch("g", {harness_.P("t", 0)}));
+  }
+
+  LinkState links_;
+  CoordinatorHarness harness_;
+  const TopicId topic_ = harness_.SetTopic("t", 1);
+  uint64_t link_ = 0;
+  RequestId request_{1000};
+};
+
+TEST_F(CopiedOffsetsTest, ALateRequestCannotUndoANewerOne) {
+  EXPECT_EQ(Copy(10, 0), 10);
+  EXPECT_EQ(Copy(7, 0), 10);
+  EXPECT_EQ(Copy(7, 10), 7);
+  Link(1, /*is_promoted=*/true);
+  EXPECT_EQ(Copy(20, 7), 7);
+}
+
+TEST_F(CopiedOffsetsTest, OnlyALaterLinkReplacesTheCommitOfAClient) {
+  harness_.Commit("g", "", -1, harness_.P("t", 0), 5);
+  harness_.FailOver();
+  EXPECT_EQ(Copy(10, 5), 5);
+  Link(2);
+  EXPECT_EQ(Copy(10, 5), 10);
+}
+
+}  // namespace
+}  // namespace conclave::group

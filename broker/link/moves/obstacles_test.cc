@@ -1,0 +1,65 @@
+#include "broker/link/moves/obstacles.h"
+
+#include "absl/strings/str_join.h"
+#include "broker/link/source/source_metadata.h"
+#include "broker/link/source/source_offsets.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/partition.h"
+#include "conclave/v1/link_reports.pb.h"
+#include "gmock/gmock.h"
+
+namespace conclave::link {
+namespace {
+
+class ObstaclesTest : public ::testing::Test {
+ protected:
+  ObstaclesTest() {
+    copy_.set_agreed_source_epoch(3);
+    copy_.set_copied_end(10);
+    copy_.set_is_replicated(true);
+    group_.positions[{"t", 0}] = {7, 7};
+    group_before_ = group_;
+  }
+
+  std::string Found() const {
+    Obstacles found;
+    found.CheckTopic("t", {TopicId(), 1, {}}, {before_}, {after_}, {{PartitionId(), copy_}}, {});
+    found.CheckGroup("g", {{"g", group_before_}}, {{"g", group_}}, {{"t", {after_}}});
+    return absl::StrJoin(found.obstacles, "\n");
+  }
+
+  SourceEnd before_{SourceLeader{"t", {}, 0, "", 3},
+                    SourceBounds{Offset(0), Offset(10), Offset(10)}};
+  SourceEnd after_ = before_;
+  v1::CopyReport copy_;
+  CopiedGroup group_before_;
+  CopiedGroup group_;
+};
+
+TEST_F(ObstaclesTest, ATopicMustBeQuietAndComplete) {
+  EXPECT_EQ(Found(), "");
+  copy_.set_is_replicated(false);
+  EXPECT_THAT(Found(), ::testing::HasSubstr("too few replicas"));
+  copy_.set_copied_end(9);
+  EXPECT_THAT(Found(), ::testing::HasSubstr("ends at offset 9"));
+  copy_.set_agreed_source_epoch(2);
+  EXPECT_THAT(Found(), ::testing::HasSubstr("has not compared"));
+  after_.bounds->stable_end = Offset(9);
+  EXPECT_THAT(Found(), ::testing::HasSubstr("open transaction at offset 9"));
+  after_.bounds->end = Offset(11);
+  EXPECT_THAT(Found(), ::testing::HasSubstr("still write"));
+}
+
+TEST_F(ObstaclesTest, AGroupMustHaveStoppedAndHaveItsOffsets) {
+  group_.positions[{"t", 0}] = {7, 9, /*has_moved=*/true};
+  EXPECT_EQ(Found(), "");
+  group_.positions[{"t", 0}] = {7, 6};
+  EXPECT_THAT(Found(), ::testing::HasSubstr("offset 7 in t-0 is not copied"));
+  group_.positions[{"t", 0}] = {8, 8};
+  EXPECT_THAT(Found(), ::testing::HasSubstr("still commits"));
+  group_before_.has_members_at_source = true;
+  EXPECT_THAT(Found(), ::testing::HasSubstr("has members at the source"));
+}
+
+}  // namespace
+}  // namespace conclave::link

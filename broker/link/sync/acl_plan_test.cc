@@ -1,0 +1,54 @@
+#include "broker/link/sync/acl_plan.h"
+
+#include "absl/strings/str_cat.h"
+#include "gmock/gmock.h"
+
+namespace conclave::link {
+namespace {
+
+v1::Acl ReadAcl(const std::string& principal, const std::string& name, bool prefixed, bool deny) {
+  v1::Acl acl;
+  acl.set_resource_type(v1::RESOURCE_TYPE_GROUP);
+  acl.set_name(name);
+  acl.set_prefixed(prefixed);
+  acl.set_principal(principal);
+  acl.set_host("*");
+  acl.set_operation(v1::ACL_OPERATION_READ);
+  acl.set_deny(deny);
+  return acl;
+}
+
+std::string Planned(const std::vector<v1::Acl>& source, const std::string& group,
+                    bool with_wildcards) {
+  const AclPlan plan = *AclPlan::Make(source, {{v1::RESOURCE_TYPE_GROUP, group}}, with_wildcards);
+  std::string text;
+  for (const auto& [resource, acls] : plan.wanted) {
+    for (const v1::Acl& acl : acls.ToList()) {
+      EXPECT_EQ(acl.name(), group);
+      EXPECT_FALSE(acl.prefixed());
+      absl::StrAppend(&text, acl.deny() ? "-" : "+", acl.principal().substr(5));
+    }
+  }
+  return text;
+}
+
+TEST(AclPlanTest, WildcardsThatAllowNeedAConfirmation) {
+  const std::vector<v1::Acl> source = {
+      ReadAcl("User:a", "shop", false, false), ReadAcl("User:b", "sh", true, false),
+      ReadAcl("User:c", "*", false, false),    ReadAcl("User:*", "shop", false, false),
+      ReadAcl("User:d", "shop", true, true),   ReadAcl("User:e", "*", false, true),
+      ReadAcl("User:f", "shops", true, false)};
+  EXPECT_EQ(Planned(source, "shop", false), "+a-d-e");
+  EXPECT_EQ(Planned(source, "shop", true), "+*+a+b+c-d-e");
+  EXPECT_EQ(Planned(source, "*", true), "");
+}
+
+TEST(AclPlanTest, NothingIsAllowedWithoutItsDenials) {
+  EXPECT_EQ(
+      Planned({ReadAcl("User:a", "shop", false, false), ReadAcl("Team:guests", "s", true, true)},
+              "shop", true),
+      "");
+}
+
+}  // namespace
+}  // namespace conclave::link
