@@ -144,7 +144,9 @@ absl::StatusOr<std::vector<ProducedBatch>> BatchesToAppend(const BatchRange& ran
       if (kept) batch = {*kept, *ParseBatchHeader(*kept, 0)};
     }
     RETURN_IF_ERROR(FillGap(log_end, batch.header.base_offset, rewind, batches));
-    batches.push_back(WithoutProducer(batch));
+    batch = WithoutProducer(batch);
+    // The log keeps recent batches in memory, and a slice would keep the whole answer there.
+    batches.push_back({Buffer(batch.bytes.ToString()), batch.header});
     log_end = batch.header.next_offset();
   }
   RETURN_IF_ERROR(FillGap(log_end, range.end, rewind, batches));

@@ -98,18 +98,24 @@ Future<absl::StatusOr<link::BatchRange>> LinkedReplica::Read(Offset from) {
 }
 
 Future<absl::Status> LinkedReplica::Append(std::vector<ProducedBatch> batches) {
+  // The shard serves its other partitions after this many batches.
+  constexpr size_t kBatchesInOneTask = 256;
   for (size_t next = 0; next < batches.size();) {
     CO_RETURN_IF_ERROR(GetCopied().status());
     const Future<absl::Status>::Promise changed;
     {
       const ReplicaHandle replica = environment_.replicas.FindForUpdate(id_);
       CO_RETURN_IF_ERROR(replica->leader()->CheckAppendToAll());
-      for (; next < batches.size() &&
-             replica->CanAppend(batches[next].header, batches[next].bytes.size());
+      const size_t end = std::min(batches.size(), next + kBatchesInOneTask);
+      for (; next < end && replica->CanAppend(batches[next].header, batches[next].bytes.size());
            ++next)
         CO_RETURN_IF_ERROR(replica->AppendCopied(batches[next].bytes, batches[next].header));
       if (next == batches.size()) break;
-      replica->AppendLater(batches[next].header, batches[next].bytes.size(), SetLater(changed));
+      if (next == end) {
+        SetLater(changed)(absl::OkStatus());
+      } else {
+        replica->AppendLater(batches[next].header, batches[next].bytes.size(), SetLater(changed));
+      }
     }
     CO_RETURN_IF_ERROR(co_await changed.future());
   }
