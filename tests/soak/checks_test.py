@@ -60,6 +60,21 @@ class LedgerTest(unittest.TestCase):
         self.assertEqual(violations("acb"), ["reordered record"])
         self.assertEqual(violations("abc", ["a-c", "-b"]), ["reordered record"])
 
+    def test_a_failover_may_lose_only_what_the_copy_has_lacked(self):
+        for final, reads, expected in (("ade", "-de", []), ("-de", "-de", ["lost record"]), ("ade", "--e", ["skipped record"])):
+            kinds = []
+            ledger = Ledger(lambda kind, _: kinds.append(kind))
+            for name in "ab":
+                ledger.add_write(Write("producer", 0, name, outcome=Outcome.ACKNOWLEDGED), name)
+            ledger.add_reads("consumer", "group", log("ab"))
+            ledger.check(log("ab"))
+            ledger.fail_over(log("a"))
+            for name in "de":
+                ledger.add_write(Write("successor", 0, name, outcome=Outcome.ACKNOWLEDGED), name)
+            ledger.add_reads("consumer", "group", log(reads))
+            ledger.check(log(final))
+            self.assertEqual(kinds, expected)
+
     def test_a_group_skips_nothing(self):
         self.assertEqual(violations("abc", ["a-c"]), ["skipped record"])
 

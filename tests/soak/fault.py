@@ -12,9 +12,9 @@ class NoFreeNode(Exception):
 class Fault:
     """Faults overlap on different nodes. The `spared` nodes are never taken."""
 
-    def __init__(self, soak, kind, round_number, spared, is_final):
-        self.soak, self.cluster, self.kind, self.is_final = soak, soak.cluster, kind, is_final
-        self.random = random.Random(f"{soak.seed}/{round_number}/{kind}")
+    def __init__(self, soak, cluster, kind, round_number, spared, is_final):
+        self.soak, self.cluster, self.kind, self.is_final = soak, cluster, kind, is_final
+        self.random = random.Random(f"{soak.seed}/{round_number}/{cluster.prefix}{kind}")
         self.has_run = False
         self._spared, self._releases = spared, contextlib.ExitStack()
 

@@ -55,6 +55,8 @@ def parse_options():
                         help="chooses the faults and the clients, but not their timing (default: random)")
     parser.add_argument("--quick", action="store_true",
                         help=f"leave out the upgrade and MinIO, and use only the clients {', '.join(QUICK_LIBRARIES)}")
+    parser.add_argument("--link", action="store_true",
+                        help="add a second cluster, and the workload 'failover' with links between the two")
     parser.add_argument("--dir", type=lambda it: Path(it).resolve(),
                         help="a new directory for the report, the logs and the disks (default: a temporary one)")
     parser.add_argument("--keep-going", action="store_true", help="do not stop at the first failure")
@@ -74,6 +76,10 @@ def parse_options():
         options.faults.pop("upgrade", None)
     if not options.faults:
         parser.error("with --quick or --programs, the fault 'upgrade' needs --upgrade-from")
+    if not options.link:
+        options.workloads.pop("failover", None)
+    if not options.workloads or (options.link and "failover" not in options.workloads):
+        parser.error("--link and the workload 'failover' need each other")
     if options.dir and options.dir.exists():
         parser.error(f"{options.dir} exists already; name a new directory")
     if os.geteuid() != 0:

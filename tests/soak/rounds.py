@@ -12,6 +12,8 @@ from fault import Fault
 
 # Health shows these problems for a minute after their end. Only the last round waits for that.
 _PAST_PROBLEMS = ("broker_disk", "bucket_fails")
+# These faults need the operator or the bucket of the first cluster.
+_ONLY_FIRST_CLUSTER = {"changed_settings", "failing_store", "replaced_broker", "upgrade"}
 
 
 class Rounds:
@@ -23,7 +25,7 @@ class Rounds:
         self._random = random.Random(f"{soak.seed}/rounds")
         self._numbers = itertools.count(1)
         self._deck = []
-        self._problems = None
+        self._problems = {}
 
     def run(self):
         cluster = self._soak.cluster
@@ -52,6 +54,10 @@ class Rounds:
             self._deck.remove(kind)
         return kinds
 
+    def _draw_for_second_cluster(self):
+        kinds = sorted(self._modules.keys() - _ONLY_FIRST_CLUSTER)
+        return self._random.sample(kinds, min(2, len(kinds)))
+
     def _run_round(self, kinds, spared, is_final=False):
         number = next(self._numbers)
         text = f"Round {number} begins." if kinds else f"Round {number} has no fault; it only checks the health."
@@ -59,8 +65,10 @@ class Rounds:
             if spared and number % 2:
                 # Otherwise the spared controller would stay the active one, and no fault would hit that role.
                 self._soak.repeat("quorum", "transfer-leader", self._random.choice([1, 2]), done_if="already")
-            faults = [Fault(self._soak, kind, number, spared, is_final) for kind in kinds]
-            for thread in [self._soak.spawn(it.run, self._modules[it.kind]) for it in faults]:
+            faults = [Fault(self._soak, self._soak.cluster, kind, number, spared, is_final) for kind in kinds]
+            of_second = [Fault(self._soak, cluster, kind, number, [], is_final) for cluster in self._soak.clusters[1:]
+                         for kind in (kinds if is_final else self._draw_for_second_cluster())]
+            for thread in [self._soak.spawn(it.run, self._modules[it.kind]) for it in faults + of_second]:
                 thread.join()
             self._deck[:0] = [it.kind for it in faults if not it.has_run]
             repaired = self._journal.now()
@@ -69,11 +77,12 @@ class Rounds:
         self._rest()
 
     def _await_recovery(self, is_final):
-        for node in self._soak.cluster.nodes():
+        for node in self._soak.nodes():
             if not node.is_running():  # The journal has its crash.
                 node.start()
         with contextlib.suppress(Stalled):
-            self._soak.progress.until(lambda: self._is_healthy(is_final), "the cluster is healthy", interval=1)
+            self._soak.progress.until(lambda: all(self._is_healthy(it, is_final) for it in self._soak.clusters),
+                                      "the cluster is healthy", interval=1)
         # The second pass covers the first work that each client begins in the healthy cluster.
         for _ in range(2):
             moment = self._journal.now()
@@ -84,24 +93,28 @@ class Rounds:
                 if seconds % 20 == 0:
                     self._journal.note(f"The soak waits until {', and '.join(waits[:4])}.", show=True)
 
-    def _is_healthy(self, is_final):
-        report = self._soak.cluster.health()
+    def _is_healthy(self, cluster, is_final):
+        report = cluster.health()
         problems = ["no controller answers"] if report is None else [
             f"{it['problem']}: {it['what']}" for it in report["findings"]
             if not it["warning"] and (is_final or it["problem"] not in _PAST_PROBLEMS)]
-        if problems != self._problems:
-            self._problems = problems
-            self._journal.note(f"Health reports {problems}.")
+        if problems != self._problems.get(cluster):
+            self._problems[cluster] = problems
+            self._journal.note(f"The health of the {cluster.prefix}cluster reports {problems}.")
         self._remove_records_set_aside()
         return not problems
 
     def _remove_records_set_aside(self):
         """After a power loss, these can be unacknowledged records. The ledgers show whether they are."""
-        for folder in list(self._soak.directory.glob("broker-*/disk*/set-aside/*")):
+        for folder in list(self._soak.directory.glob("*broker-*/disk*/set-aside/*")):
+            # A take-over can happen at any time, so a broker may still be writing into the folder.
+            is_rewound = folder.name.startswith(tuple(self._soak.rewound_topics))
+            if is_rewound and time.time() - folder.stat().st_mtime < 5:
+                continue
             kept = shutil.move(folder, folder.parents[2] / f"set-aside.{self._journal.now():.0f}.{folder.name}")
             self._journal.count("logs with records that were set aside")
-            if not any(it.kind == "power_loss" and it.end > self._journal.rounds[-1].begin
-                       for it in self._journal.faults):
+            if not is_rewound and not any(it.kind == "power_loss" and it.end > self._journal.rounds[-1].begin
+                                          for it in self._journal.faults):
                 self._journal.fail("lost record", f"A broker has set records aside without a power loss: {kept}")
 
     def _rest(self):

@@ -16,6 +16,7 @@ from checks.restore import check_restore
 from clients.driver import Driver
 from clients.libraries import LIBRARIES
 from machines.cluster import Cluster
+from machines.network import Network
 from machines.store import DirectoryStore, MinioStore
 from machines.system import CommandFailed
 from rounds import Rounds
@@ -31,8 +32,12 @@ class Soak:
         self.journal, self.programs = journal, options.dir / "programs"
         self.progress, self.errors, self.growth = Progress(journal), ErrorJudge(journal), Growth(journal)
         store = MinioStore(options.dir / "store", options.minio) if options.minio else DirectoryStore(options.dir / "store")
-        self.cluster = Cluster(options.dir, options.upgrade_from or self.programs,
-                               self.programs / "libclock_shift.so", journal, store)
+        shared = self.programs / "libclock_shift.so", journal, Network(options.dir)
+        self.cluster = Cluster(options.dir, options.upgrade_from or self.programs, *shared, store)
+        self.clusters = [self.cluster]
+        if options.link:
+            # The prefix is short, because Linux allows 15 characters in the name of an interface.
+            self.clusters.append(Cluster(options.dir, self.programs, *shared, DirectoryStore(options.dir / "b-store"), "b-"))
         self.libraries = [LIBRARIES[name] for name in commands]
         self.drivers = {name: Driver(name, it, options.dir, journal) for name, it in commands.items()}
         # It is set after the last round. The workloads then finish, and check their records.
@@ -40,6 +45,8 @@ class Soak:
         self.has_bucket = threading.Event()
         # The workloads leave these topics for the restore.
         self.kept_topics = []
+        # The ids of the topics that a link takes over. Their brokers may set records aside.
+        self.rewound_topics = set()
         self._options = options
         self._unfinished_episodes = set()
 
@@ -49,22 +56,29 @@ class Soak:
         while work.is_alive() and (self._options.keep_going or not self.journal.failures):
             work.join(2)
             self.progress.check()
-            for node in self.cluster.nodes():
+            for node in self.nodes():
                 if usage := node.usage():
                     self.growth.add(node.name, *usage)
         self.growth.check()
         if not self.journal.failures:
             check_completeness(self.journal, self.seconds, self._options.workloads, self._options.faults)
 
+    def nodes(self):
+        return [node for cluster in self.clusters for node in cluster.nodes()]
+
     def save_evidence(self):
         for episode in self._unfinished_episodes.copy():
             for topic in episode.topics:
                 topic.save_writes(self.directory)
-        with open(self.directory / "state.txt", "w", encoding="utf-8") as file:
+        for cluster in self.clusters:
+            self._save_state(cluster)
+
+    def _save_state(self, cluster):
+        with open(self.directory / f"{cluster.prefix}state.txt", "w", encoding="utf-8") as file:
             for command in ("cluster health", "quorum status", "broker list", "topic describe", "balance status",
-                            "group describe --all", "transaction list --all", "bucket status"):
+                            "group describe --all", "transaction list --all", "bucket status", "link status"):
                 try:
-                    output = self.cluster.command(*command.split(), timeout=5)
+                    output = cluster.command(*command.split(), timeout=5)
                 except CommandFailed as failure:
                     output = f"{failure.output}\n{str(failure).removesuffix(failure.output[-1500:].strip())}\n"
                 print(f"$ conclave {command}\n{output}", file=file)
@@ -83,15 +97,15 @@ class Soak:
         thread.start()
         return thread
 
-    def repeat(self, *arguments, stdin="", done_if=None):
+    def repeat(self, *arguments, stdin="", done_if=None, cluster=None):
         """Repeats a command until it succeeds, and returns its output. An error with the text
-        `done_if` shows that an earlier attempt has succeeded."""
+        `done_if` shows that an earlier attempt has succeeded. The default cluster is the first one."""
         command = " ".join(map(str, arguments[:3]))
 
         def attempt():
             begin = self.journal.now()
             try:
-                return [self.cluster.command(*arguments, stdin=stdin, timeout=30)]
+                return [(cluster or self.cluster).command(*arguments, stdin=stdin, timeout=30)]
             except CommandFailed as failure:
                 if done_if and done_if in str(failure):
                     return [""]
@@ -100,13 +114,13 @@ class Soak:
 
         return self.progress.until(attempt, f"'conclave {command}' succeeds", interval=1)[0]
 
-    def ask(self, *arguments):
-        return json.loads(self.repeat(*arguments, "--output", "json"))
+    def ask(self, *arguments, cluster=None):
+        return json.loads(self.repeat(*arguments, "--output", "json", cluster=cluster))
 
-    def await_active(self, brokers):
+    def await_active(self, brokers, cluster=None):
         self.progress.until(
             lambda: {it.id for it in brokers} <= {
-                it["id"] for it in self.ask("broker", "list")["brokers"] if it["state"] == "active"},
+                it["id"] for it in self.ask("broker", "list", cluster=cluster)["brokers"] if it["state"] == "active"},
             "the new brokers are active", interval=1)
 
     def add_bucket(self):
@@ -117,8 +131,9 @@ class Soak:
 
     def _work(self):
         with self.journal.period(self.journal.rounds, "start", "The cluster starts."):
-            self.cluster.start()
-            self.await_active(self.cluster.brokers)
+            for cluster in self.clusters:
+                cluster.start()
+                self.await_active(cluster.brokers, cluster)
         lasting = [it for it, module in self._options.workloads.items() if hasattr(module, "RUNS_ALL_THE_TIME")]
         others = [it for it in self._options.workloads if it not in lasting]
         random.Random(self.seed).shuffle(others)

@@ -14,6 +14,8 @@ class Episode:
 
     def __init__(self, soak, name):
         self.soak, self.name = soak, name
+        # New clients use this cluster.
+        self.cluster = soak.cluster
         self.random = random.Random(f"{soak.seed}/{name}")
         self.applications, self.topics = [], []
         self.has_failed = False
@@ -28,9 +30,10 @@ class Episode:
                 "--topic-prefix", f"{self.name}."]
         more_acls = ["--user", self.name, "--operation", "all", "--group-prefix", f"{self.name}.",
                      "--transactional-id-prefix", f"{self.name}."]
-        self.soak.repeat("user", "add", self.name, stdin=self._password, done_if="exists")
-        for arguments in (acls, more_acls):
-            self.soak.repeat("acl", "add", *arguments)
+        for cluster in self.soak.clusters if hasattr(workload, "USES_BOTH_CLUSTERS") else [self.cluster]:
+            self.soak.repeat("user", "add", self.name, stdin=self._password, done_if="exists", cluster=cluster)
+            for arguments in (acls, more_acls):
+                self.soak.repeat("acl", "add", *arguments, cluster=cluster)
         self._user_added = self.soak.journal.now()
         try:
             workload.run(self)
@@ -67,7 +70,7 @@ class Episode:
         """Returns a new client. Draws its rack and its compression from the random `source`."""
         options = {"rack": source.choice(["", *RACKS]), "compression": source.choice(["none", "gzip"]), **options}
         self.soak.journal.note(f"{name} opens with {options}.")
-        cluster, client = self.soak.cluster, Client(self.soak, library, name, self._user_added)
+        cluster, client = self.cluster, Client(self.soak, library, name, self._user_added)
         try:
             client.call("open", name=name, bootstrap=cluster.bootstrap(library.kafka), ca=str(cluster.ca_file),
                         user=self.name, password=self._password, **{**_UNUSED_OPTIONS, **options})

@@ -34,7 +34,11 @@ class Topic:
                           *(f"--config={key}={value}" for key, value in settings.items()),
                           done_if="TOPIC_ALREADY_EXISTS")
         episode.topics.append(self)
-        self._ticker = Ticker(self, episode.libraries(kafka=False)).start()
+        self.start_ticker()
+
+    def start_ticker(self):
+        """Call this to use the topic again after finish()."""
+        self._ticker = Ticker(self, self.episode.libraries(kafka=False)).start()
 
     def fail(self, kind, text):
         self.episode.has_failed = True
@@ -70,8 +74,9 @@ class Topic:
         self.episode.stop(applications)
         return self.read_all()
 
-    def read_all(self):
-        return parse_records(self._soak.repeat("consume", self.name, "--from-beginning", "--exit-at-end", "--format", "json"))
+    def read_all(self, cluster=None):
+        return parse_records(self._soak.repeat("consume", self.name, "--from-beginning", "--exit-at-end", "--format", "json",
+                                               cluster=cluster or self.episode.cluster))
 
     def save_writes(self, directory):
         with open(directory / f"{self.name}.writes.jsonl", "w", encoding="utf-8") as file:

@@ -83,6 +83,21 @@ class Ledger:
                 before.add(write)
         return before
 
+    def fail_over(self, kept):
+        """Continues in a copy that has the records `kept`. A forced promotion may have lost all others."""
+        places = {it[:2] for it in kept}
+        names = {name_of(it.key, it.value) for it in kept}
+        for write in self.writes.values():
+            if write.name not in names and write.outcome is not Outcome.UNCOMMITTED:
+                write.outcome, write.transaction = Outcome.UNKNOWN, None
+        self._log = {place: write for place, write in self._log.items() if place in places}
+        self._read_by_group.pop(None, None)
+        self._positions.clear()
+        for group, read in self._read_by_group.items():
+            read &= places
+            for partition, offset in sorted(read):
+                self._positions[group, partition] = offset + 1
+
     def check(self, final, may_be_deleted=lambda write: False):
         """`final` is the whole topic after all producers have ended."""
         self.add_reads("the final read", None, final)

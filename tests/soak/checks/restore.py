@@ -28,13 +28,13 @@ def check_restore(soak):
     journal.note("All machines are lost, and a new cluster is restored from the bucket.", show=True)
     for node in cluster.nodes():
         node.kill()
-    conclave = ["env", "--unset=CONCLAVE_CLIENT_CONFIG", soak.programs / "conclave"]
+    conclave = soak.programs / "conclave"
     begin = journal.now()
-    started = json.loads(run(*conclave, "cluster", "start", "--dir", soak.directory / "restored", "--bucket", cluster.store.url,
+    started = json.loads(run(conclave, "cluster", "start", "--dir", soak.directory / "restored", "--bucket", cluster.store.url,
                              "--restore", "--yes", "--output", "json", timeout=300))
     journal.note(f"The restore has taken {journal.now() - begin:.0f} s.", show=True)
     for topic, expected in before.items():
-        found = _contents(lambda *words: run(*conclave, "--bootstrap", started["bootstrap"], *words), topic)
+        found = _contents(lambda *words: run(conclave, "--bootstrap", started["bootstrap"], *words), topic)
         for kind, old, new in zip(("lost record", "lost offset"), expected, found):
             if old != new:
                 topic.fail(kind, f"the restored cluster lacks {list(old - new)[:3]}, and also has {list(new - old)[:3]}.")

@@ -2,10 +2,8 @@
 
 import itertools
 import json
-import os
 import re
 
-from machines.network import Network
 from machines.node import Node
 from machines.system import CommandFailed, run
 
@@ -32,21 +30,21 @@ _BROKER_SETTINGS = {
 
 class Cluster:
     """Starts with three controllers and four brokers. New processes and the commands of the operator
-    use the directory `programs`."""
+    use the directory `programs`. The names of its machines and files begin with `prefix`."""
 
-    def __init__(self, directory, programs, clock_library, journal, store):
-        self.directory, self.programs = directory, programs
+    def __init__(self, directory, programs, clock_library, journal, network, store, prefix=""):
+        self.directory, self.programs, self.prefix = directory, programs, prefix
         self.clock_library, self.journal = clock_library, journal
-        self.network, self.store = Network(directory), store
-        self._authority = directory / "authority"
+        self.network, self.store = network, store
+        self._authority = directory / f"{prefix}authority"
         self.ca_file = self._authority / "ca.crt"
         self.controllers, self.brokers = [], []
         self._broker_ids = itertools.count(1)
         self._id = self._local("cert", "authority", self._authority,
                                "--new-cluster")["certificates"][0]["cluster_id"]
-        self._local("cert", "client", directory / "admin", "--authority", self._authority,
+        self._credentials = directory / f"{prefix}admin/client.toml"
+        self._local("cert", "client", self._credentials.parent, "--authority", self._authority,
                     "--user", "root", "--admin")
-        os.environ["CONCLAVE_CLIENT_CONFIG"] = str(directory / "admin/client.toml")
 
     def start(self):
         self.store.start()
@@ -86,7 +84,7 @@ class Cluster:
     def command(self, *arguments, stdin="", timeout=15):
         """Runs the conclave command as the administrator, and returns its output."""
         return run(self.programs / "conclave", "--bootstrap", self.bootstrap(), "--timeout", timeout,
-                   *arguments, stdin=stdin, timeout=timeout + 300)
+                   "--client-config", self._credentials, *arguments, stdin=stdin, timeout=timeout + 300)
 
     def health(self):
         """Returns the report of `cluster health`, or None if no controller answers."""

@@ -18,7 +18,7 @@ class Node:
     """Only the thread that holds `owner` may change the node."""
 
     def __init__(self, cluster, role, node_id):
-        self.role, self.id, self.name = role, node_id, f"{role}-{node_id}"
+        self.role, self.id, self.name = role, node_id, f"{cluster.prefix}{role}-{node_id}"
         self.directory = cluster.directory / self.name
         self.directory.mkdir()
         self.host = Host(cluster.network, self.name)
