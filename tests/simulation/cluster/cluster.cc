@@ -61,12 +61,19 @@ bool Cluster::RunUntil(Duration limit, const std::function<bool()>& done) {
   while (violation().empty()) {
     if (done()) return true;
     if (*over || !scheduler().RunOne()) return false;
-    plane_.CheckAll();
-    const std::string broken = invariants_.Check();
-    if (!broken.empty()) Break(broken);
-    if (const std::string stale = stale_leaders_.Check(); !stale.empty()) Break(stale);
+    CheckInvariants();
+    if (other_ == nullptr) continue;
+    other_->CheckInvariants();
+    if (!other_->violation().empty()) Break(other_->violation());
   }
   return false;
+}
+
+void Cluster::CheckInvariants() {
+  plane_.CheckAll();
+  const std::string broken = invariants_.Check();
+  if (!broken.empty()) Break(broken);
+  if (const std::string stale = stale_leaders_.Check(); !stale.empty()) Break(stale);
 }
 
 const MetadataImage* Cluster::ActiveImage() const {

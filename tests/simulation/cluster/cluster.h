@@ -38,6 +38,7 @@ class Cluster {
   const DataInvariants::Counters& counters() const { return invariants_.counters(); }
   const DataInvariants::Leaders& leaders() const { return invariants_.leaders(); }
   Random& random() { return random_; }
+  DataInvariants& invariants() { return invariants_; }
   const CompactedHistory& HistoryOf(const PartitionId& id) const {
     return invariants_.HistoryOf(id);
   }
@@ -49,6 +50,9 @@ class Cluster {
     RunUntil(duration, [] { return false; });
   }
   const std::string& violation() const { return plane_.violation(); }
+  // Lets RunUntil() also check another cluster that has the same scheduler. A violation in either
+  // cluster then ends the runs of both.
+  void RunWith(Cluster& other) { other_ = &other; }
 
   // Creates a topic and waits until every partition has an active leader. Returns "" or the reason
   // for a failure.
@@ -138,6 +142,7 @@ class Cluster {
   void Break(const std::string& what) { plane_.Break(what); }
 
  private:
+  void CheckInvariants();
   const MetadataImage* ActiveImage() const;
   std::string WaitUntilLed(const std::string& topic, int partitions);
   // Returns true if no node has seen another flush policy.
@@ -155,6 +160,7 @@ class Cluster {
   };
 
   Random random_;
+  Cluster* other_ = nullptr;
   std::vector<Rotten> rotten_;
   std::map<std::string, TopicId> acknowledged_in_;
   control_sim::ControlPlane plane_;

@@ -16,18 +16,40 @@ std::string CompactedHistory::Add(const Buffer& batch, MonotonicTime now) {
     for (const Offset offset : std::exchange(open_[header.producer_id], {})) {
       Record& record = records_.at(offset);
       record.counts = marker->is_commit;
+      record.decided_at = header.base_offset;
       if (record.counts) latest_[record.key] = std::max(latest_[record.key], offset);
     }
     return "";
   }
   const absl::Status read = VisitRecords(batch, [&](const RecordView& record) {
     const std::string key(record.key.value());
-    records_[record.offset] = {key, std::optional<std::string>(record.value), record.timestamp_ms,
-                               now, !header.is_transactional()};
+    records_[record.offset] = {key,
+                               std::optional<std::string>(record.value),
+                               record.timestamp_ms,
+                               now,
+                               !header.is_transactional(),
+                               header.producer_id,
+                               std::nullopt};
     if (header.is_transactional()) return open_[header.producer_id].push_back(record.offset);
+    records_[record.offset].decided_at = record.offset;
     latest_[key] = record.offset;
   });
   return read.ok() ? "" : Describe(read);
+}
+
+void CompactedHistory::Truncate(Offset end) {
+  records_.erase(records_.lower_bound(end), records_.end());
+  log_start_ = std::min(log_start_, end);
+  latest_.clear();
+  open_.clear();
+  for (auto& [offset, record] : records_) {
+    if (record.decided_at.value_or(end) >= end) {
+      record.decided_at.reset();
+      record.counts = false;
+      open_[record.producer].push_back(offset);
+    }
+    if (record.counts) latest_[record.key] = offset;
+  }
 }
 
 void CompactedHistory::Observe(Offset log_start, Duration delete_retention) {

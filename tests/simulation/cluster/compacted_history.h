@@ -31,10 +31,16 @@ class CompactedHistory {
     MonotonicTime committed_at;
     // False for a record of an open or aborted transaction.
     bool counts = true;
+    ProducerId producer;
+    // The offset of the marker, or the record's own one if it is in no transaction. It is absent
+    // while the transaction is open.
+    std::optional<Offset> decided_at;
   };
 
   // Adds the records of a batch that has just been committed.
   std::string Add(const Buffer& batch, MonotonicTime now);
+  // Forgets the records from `end` on. A transaction that loses its marker is open again.
+  void Truncate(Offset end);
   // Call this with the log start and the setting of every replica. The checks use the least strict
   // values.
   void Observe(Offset log_start, Duration delete_retention);
@@ -43,6 +49,8 @@ class CompactedHistory {
   std::string Check(const log::PartitionLog& log, Offset end, MonotonicTime now);
   // Returns true if this record was committed at its offset.
   bool Contains(const RecordView& record) const;
+  // Returns true if the key of the committed record at `offset` has a later one.
+  bool IsReplaced(Offset offset) const { return latest_.at(records_.at(offset).key) > offset; }
 
   // The greatest log start that any replica has had.
   Offset log_start() const { return log_start_; }

@@ -60,9 +60,30 @@ std::string DataInvariants::CheckAll() {
   return "";
 }
 
+Offset DataInvariants::ReplaceHistory(const PartitionId& id, Offset end, LeaderEpoch epoch) {
+  std::map<Offset, Committed>& history = history_[id];
+  if (IsCommitted(id, end)) end = std::prev(history.upper_bound(end))->first;
+  history.erase(history.lower_bound(end), history.end());
+  if (compacted_.contains(id)) compacted_.at(id).Truncate(end);
+  for (auto& of_node : seen_) of_node.erase(id);
+  return replaced_[id][epoch] = end;
+}
+
+bool DataInvariants::HasReplacedRecords(const broker::Replica& replica) const {
+  const auto replaced = replaced_.find(replica.id());
+  return replaced != replaced_.end() &&
+         std::ranges::any_of(replaced->second, [&](const auto& each) {
+           return replica.log().last_epoch() < each.first && replica.log().log_end() > each.second;
+         });
+}
+
 std::string DataInvariants::CheckReplica(int node, const broker::Replica& replica) {
   // The log cannot be read now. The replica is checked when its truncation has ended.
   if (replica.log().is_truncating()) return "";
+  if (HasReplacedRecords(replica)) {
+    seen_[static_cast<size_t>(node)].erase(replica.id());
+    return "";
+  }
   Seen& seen = seen_[static_cast<size_t>(node)][replica.id()];
   std::string broken = Compare(node, replica, seen);
   if (broken.empty()) broken = CheckCompacted(node, replica, seen);
@@ -194,7 +215,9 @@ std::string DataInvariants::VerifyBatch(const PartitionId& id, const BatchHeader
   const auto known = history.find(header.base_offset);
   const bool has_lost_bit =
       known != history.end() && known->second.is_transactional && !header.is_transactional();
-  if (compacted != compacted_.end() && (header.count <= header.last_offset_delta || has_lost_bit)) {
+  const bool is_new_copy = linked_.contains(id.topic) && !IsCommitted(id, header.base_offset);
+  if (compacted != compacted_.end() && !is_new_copy &&
+      (header.count <= header.last_offset_delta || has_lost_bit)) {
     seen.has_compacted_batches = true;
     if (known != history.end()) {
       const Committed& last = std::prev(history.upper_bound(header.last_offset()))->second;

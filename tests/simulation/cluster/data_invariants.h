@@ -65,6 +65,12 @@ class DataInvariants {
   // Call this if more nodes have failed than the partition's flush policy survives. Committed
   // records may then be lost, and others may be committed in their place.
   void ExcuseLoss(const PartitionId& id) { history_.erase(id); }
+  // Call this if a link copies the topic. Its batches may then have gaps before any compaction.
+  void ExpectCopiedBatches(TopicId topic) { linked_.insert(topic); }
+  // Call this if a rewind or an unclean election replaces the records from `end` on with those of
+  // `epoch` or later. A replica is checked again when it has dropped the old ones. Returns the
+  // start of the batch that contains `end`.
+  Offset ReplaceHistory(const PartitionId& id, Offset end, LeaderEpoch epoch);
 
   struct Counters {
     uint64_t batches_committed = 0;
@@ -117,6 +123,7 @@ class DataInvariants {
     bool has_compacted_batches = false;
   };
 
+  bool HasReplacedRecords(const broker::Replica& replica) const;
   std::string CheckAll();
   std::string CheckReplica(int node, const broker::Replica& replica);
   // Compares the replica with its previous state.
@@ -137,6 +144,9 @@ class DataInvariants {
   Leaders leaders_;
   std::map<PartitionId, std::map<Offset, Committed>> history_;
   std::map<PartitionId, CompactedHistory> compacted_;
+  std::set<TopicId> linked_;
+  // The arguments of ReplaceHistory().
+  std::map<PartitionId, std::map<LeaderEpoch, Offset>> replaced_;
   std::map<PartitionId, Offset> deleted_below_;
   // The greatest end of a tier that any replica has known.
   std::map<PartitionId, Offset> uploaded_below_;

@@ -17,6 +17,7 @@
 #include "common/network/rpc/admin_methods.h"
 #include "common/network/rpc/fetch_payloads.h"
 #include "common/network/rpc/group_methods.h"
+#include "common/network/rpc/link_methods.h"
 #include "common/network/rpc/metadata_methods.h"
 #include "common/network/rpc/produce_payloads.h"
 #include "common/network/rpc/security_methods.h"
@@ -385,6 +386,32 @@ class Operations : public Scenario {
     EXPECT_TRUE(HasNoEffect(ErrorCodeOf(status))) << method.name << ": " << status;
   }
 
+  template <class Request, class Response>
+  void TryMethodOfBrokers(const Method<Request, Response>& method) {
+    tried_.insert(method.name);
+    EXPECT_EQ(ErrorCodeOf(CallAs(kAlice, method, Request()).status()),
+              v1::CLUSTER_AUTHORIZATION_FAILED)
+        << method.name;
+  }
+
+  // Most of these need a second cluster to succeed; see tests/simulation/link.
+  void TryLinks() {
+    EXPECT_EQ(Try(link_methods::kGetLinks, v1::GetLinksRequest()).links_size(), 0);
+    TryRefusal(link_methods::kCheckLink, v1::CheckLinkRequest());
+    TryRefusal(link_methods::kCreateLink, v1::CreateLinkRequest());
+    TryRefusal(link_methods::kReconnectLink, v1::ReconnectLinkRequest());
+    TryRefusal(link_methods::kPromoteLink, v1::PromoteLinkRequest());
+    TryRefusal(link_methods::kMoveLinkGroups, v1::MoveLinkGroupsRequest());
+    TryRefusal(link_methods::kVerifyLink, v1::VerifyLinkRequest());
+    TryRefusal(link_methods::kAlterLink, v1::AlterLinkRequest());
+    TryRefusal(link_methods::kRepairLink, v1::RepairLinkRequest());
+    TryRefusal(link_methods::kDeleteLink, v1::DeleteLinkRequest());
+    TryMethodOfBrokers(link_methods::kGetLinkLogin);
+    TryMethodOfBrokers(link_methods::kDescribeCopies);
+    TryMethodOfBrokers(link_methods::kCompareCopy);
+    TryMethodOfBrokers(link_methods::kCopyOffsets);
+  }
+
   int broker_ = -1;
   std::optional<MethodTable> table_;
   std::set<std::string> tried_;
@@ -398,6 +425,7 @@ TEST_P(Operations, CanBeCalledWithoutGrpcAndRefusedByPrincipal) {
   TryAdministration();
   TrySecurity();
   TryTransactions();
+  TryLinks();
   v1::DeleteGroupRequest no_group;
   no_group.set_group("nobody's");
   TryRefusal(group_methods::kDeleteGroup, no_group);

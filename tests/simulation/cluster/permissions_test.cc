@@ -6,6 +6,7 @@
 
 #include "common/data/metadata/testing.h"
 #include "common/network/rpc/fetch_payloads.h"
+#include "common/network/rpc/link_methods.h"
 #include "common/network/rpc/security_methods.h"
 #include "tests/simulation/cluster/scenario.h"
 
@@ -70,6 +71,15 @@ class UserAccess : public Scenario {
     cluster_.RunUntil(kTimeout, [&] { return code.has_value(); });
     return code.value_or(v1::REQUEST_TIMED_OUT);
   }
+  template <class Request, class Response>
+  void ExpectRefused(const Method<Request, Response>& method) {
+    std::optional<v1::ErrorCode> code;
+    CallMethod(*ada_, ControlPlane::EndpointTextOf(kFirstBroker), method, Request(),
+               {.deadline = cluster_.scheduler().now() + Duration::Seconds(5)}, cluster_.executor(),
+               [&](absl::StatusOr<Response> response) { code = ErrorCodeOf(response.status()); });
+    cluster_.RunUntil(kTimeout, [&] { return code.has_value(); });
+    EXPECT_EQ(code, v1::CLUSTER_AUTHORIZATION_FAILED) << method.name;
+  }
   std::unique_ptr<ReadStream> OpenStream(CountingReader& reader) {
     auto stream = std::make_unique<ReadStream>(
         *ada_, ControlPlane::EndpointTextOf(cluster_.LeaderOf("t", 0)), fetch_methods::kFetchStream,
@@ -101,6 +111,20 @@ TEST_P(UserAccess, CrashesNeitherGrantNorTakeAPermission) {
                 may_read_third ? v1::UNKNOWN_TOPIC_OR_PARTITION : v1::TOPIC_AUTHORIZATION_FAILED);
     }
   }
+}
+
+TEST_P(UserAccess, AReaderCanNeitherManageLinksNorGetTheirLogins) {
+  ExpectRefused(link_methods::kCheckLink);
+  ExpectRefused(link_methods::kCreateLink);
+  ExpectRefused(link_methods::kReconnectLink);
+  ExpectRefused(link_methods::kPromoteLink);
+  ExpectRefused(link_methods::kMoveLinkGroups);
+  ExpectRefused(link_methods::kVerifyLink);
+  ExpectRefused(link_methods::kAlterLink);
+  ExpectRefused(link_methods::kRepairLink);
+  ExpectRefused(link_methods::kDeleteLink);
+  ExpectRefused(link_methods::kGetLinks);
+  ExpectRefused(link_methods::kGetLinkLogin);
 }
 
 TEST_P(UserAccess, AnIdleStreamEndsWithinASecondOfItsPermission) {

@@ -391,7 +391,7 @@ TEST_P(Scenario, AForgedReplicationStreamReplacesNoFollower) {
   } forger;
   v1::FollowerMessage message;
   v1::FollowerHello* hello = message.mutable_hello();
-  hello->set_cluster_id(ControlPlane::cluster_id().ToBytes());
+  hello->set_cluster_id(plane().cluster_id().ToBytes());
   hello->set_broker_id(Others(leader).front());
   hello->set_broker_epoch(int64_t{1} << 62);
   hello->set_leader_id(leader);

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "tests/simulation/cluster/simulation.h"
+#include "tests/simulation/link/simulation.h"
 
 namespace conclave::cluster_sim {
 namespace {
@@ -28,6 +29,15 @@ struct Arguments {
   int jobs = 1;
   int sends_a_second = 0;
   std::vector<std::string> features;
+  bool has_link = false;
+
+  RunResult Run(uint64_t of_seed, std::ostream* trace) const {
+    if (has_link) return link_sim::RunSeed(of_seed, trace);
+    return RunSeed({.seed = of_seed, .trace = trace, .sends_a_second = sends_a_second});
+  }
+  std::string Replay(uint64_t of_seed) const {
+    return has_link ? link_sim::ReplayCommand(of_seed) : ReplayCommand(of_seed);
+  }
 };
 
 struct Sum {
@@ -50,8 +60,7 @@ struct Sum {
 int RunOne(const Arguments& arguments) {
   FLAGS_minloglevel = google::GLOG_INFO;
   const uint64_t seed = arguments.seed;
-  const RunResult result =
-      RunSeed({.seed = seed, .trace = &std::cerr, .sends_a_second = arguments.sends_a_second});
+  const RunResult result = arguments.Run(seed, &std::cerr);
   std::cout << result.coverage << "\n";
   if (!result.violation.empty()) std::cout << "seed " << seed << ": " << result.violation << "\n";
   std::cout << "1 seed, " << result.simulated.seconds() << " simulated s, " << result.events
@@ -71,11 +80,11 @@ void RunShare(const Arguments& arguments, uint64_t first, WallClock::time_point 
     const uint64_t seed = arguments.seed + i;
     if (!SwarmOf(seed).Has(arguments.features)) continue;
     running_seed = seed;
-    const RunResult result = RunSeed({.seed = seed, .sends_a_second = arguments.sends_a_second});
+    const RunResult result = arguments.Run(seed, nullptr);
     sum.Add(result);
     if (result.violation.empty()) continue;
     std::ostringstream line;
-    line << "seed " << seed << ": " << result.violation << "\n  replay: " << ReplayCommand(seed);
+    line << "seed " << seed << ": " << result.violation << "\n  replay: " << arguments.Replay(seed);
     if (arguments.sends_a_second > 0) line << " --sends " << arguments.sends_a_second;
     line << "\n";
     std::cout << line.str() << std::flush;
@@ -146,7 +155,7 @@ int RunMany(const Arguments& arguments) {
     if (status != 0) {
       std::cout << "a worker ended with wait status " << status
                 << ": a check of the code failed, or it crashed; what it ran is not counted\n"
-                << "  replay: " << ReplayCommand(running_seeds[job]) << "\n";
+                << "  replay: " << arguments.Replay(running_seeds[job]) << "\n";
       whole = false;
     }
   }
@@ -178,6 +187,8 @@ int Main(int argc, char** argv) {
                  "Of the clients only a producer of so many sends a simulated second, and a "
                  "consumer; to measure with")
       ->check(CLI::Range(1, 10'000));
+  app.add_flag("--link", arguments.has_link, "Simulate two clusters and the links between them")
+      ->excludes("--with", "--sends");
   CLI11_PARSE(app, argc, argv);
   FLAGS_logtostderr = true;
   google::InitGoogleLogging(argv[0]);

@@ -22,8 +22,6 @@ namespace {
 constexpr size_t kImagesKept = 64;
 constexpr char kDataDir[] = "data";
 
-const ClusterId kCluster = ClusterId::FromRandom(1, 2);
-
 Endpoint EndpointOf(int node) {
   return {ControlPlane::NameOf(node),
           static_cast<uint16_t>(node < ControlPlane::kControllers ? 7300 : 7400)};
@@ -110,6 +108,8 @@ ControlPlane::ControlPlane(const Random& random, const Options& options)
     if (node < kControllers) {
       host(node).disk = std::make_unique<SimRaftDisk>(raft::FormatInitialVoters(Voters()));
     }
+    host(node).source_network =
+        std::make_unique<SimSourceNetwork>(*network_, "link-" + std::to_string(node));
     host(node).endpoint = EndpointOf(node);
     host(node).release = options.release;
     host(node).is_retired = node >= nodes() - options.spare_brokers;
@@ -150,8 +150,6 @@ std::string ControlPlane::NameOf(int node) {
 
 std::string ControlPlane::EndpointTextOf(int node) { return ToString(EndpointOf(node)); }
 
-ClusterId ControlPlane::cluster_id() { return kCluster; }
-
 std::vector<std::string> ControlPlane::BrokerEndpoints() const {
   std::vector<std::string> endpoints;
   for (int node = kControllers; node < nodes(); ++node) endpoints.push_back(EndpointTextOf(node));
@@ -174,7 +172,7 @@ void ControlPlane::Break(const std::string& what) {
 
 void ControlPlane::WriteTrace(const std::string& what) {
   if (options_.text == nullptr) return;
-  *options_.text << scheduler_.now() << " " << what << "\n";
+  *options_.text << scheduler_.now() << " " << options_.trace_prefix << what << "\n";
 }
 
 void ControlPlane::Start(int node) {
@@ -189,8 +187,8 @@ void ControlPlane::Start(int node) {
   h.transport = network_->Join(NameOf(node));
   h.executor = std::make_unique<SimExecutor>(scheduler_, *h.clock);
   h.gate = std::make_shared<security::NodeGate>(security::NodeGate::Options{
-      options_.is_secured ? SecurityConfig::Mode::kEnforced : SecurityConfig::Mode::kOpen, kCluster,
-      *h.executor});
+      options_.is_secured ? SecurityConfig::Mode::kEnforced : SecurityConfig::Mode::kOpen,
+      cluster_id(), *h.executor});
   if (node < kControllers) {
     StartController(node);
   } else {
@@ -294,7 +292,7 @@ void ControlPlane::StartController(int node) {
   // The other controllers keep running with the addresses that they had at their own start.
   for (int other = 0; other < kControllers; ++other)
     config.bootstrap.push_back({NodeId(other), host(other).endpoint});
-  const Identity identity{NodeRole::kController, node, kCluster, DirectoryIdOf(node)};
+  const Identity identity{NodeRole::kController, node, cluster_id(), DirectoryIdOf(node)};
   auto made = controller::ControllerNode::Create(
       config, identity, h.disk->state(), h.disk->NewStorage(),
       {.transport = *h.transport,
@@ -314,7 +312,7 @@ void ControlPlane::StartController(int node) {
   MethodTable methods(h.gate);
   h.controller->AddMethods(methods);
   h.server = *h.transport->Listen(ToString(h.endpoint),
-                                  WithCertificates(methods.ServerMethods(), kCluster));
+                                  WithCertificates(methods.ServerMethods(), cluster_id()));
   h.executor->Post([raw = h.controller.get(), at = h.endpoint] { raw->Start(ToString(at)); });
 }
 
@@ -343,7 +341,7 @@ broker::ShardSet::Setup ControlPlane::StartDisks(int node) {
 void ControlPlane::StartBroker(int node) {
   Host& h = host(node);
   auto made = broker::BrokerNode::Create(
-      ConfigOfBroker(node, options_), kCluster,
+      ConfigOfBroker(node, options_), cluster_id(),
       {.transport = *h.transport,
        .executor = *h.executor,
        .shards = StartDisks(node),
@@ -359,14 +357,16 @@ void ControlPlane::StartBroker(int node) {
        .open_bucket = [this](const bucket::BucketUrl&,
                              bool) -> std::unique_ptr<bucket::BucketConnection> {
          return std::make_unique<SimConnection>(bucket_);
-       }});
+       },
+       .source_network = h.source_network.get(),
+       .write_secret = WriteFileAtomically});
   if (!made.ok()) return Break(NameOf(node) + " does not start: " + Describe(made.status()));
   h.broker = *std::move(made);
   ObserveReplicas(node);
   MethodTable methods(h.gate);
   h.broker->AddMethods(methods);
   h.server = *h.transport->Listen(ToString(EndpointOf(node)),
-                                  WithCertificates(methods.ServerMethods(), kCluster));
+                                  WithCertificates(methods.ServerMethods(), cluster_id()));
   Endpoint advertised = EndpointOf(node);
   if (node == options_.broker_with_wrong_address) ++advertised.port;
   std::vector<v1::BrokerListener> listeners;
@@ -462,6 +462,7 @@ void ControlPlane::Kill(int node) {
 void ControlPlane::End(int node) {
   Host& h = host(node);
   network_->Kill(NameOf(node));
+  h.source_network->Kill();
   // The disk may have finished a write that it had not reported yet.
   if (h.storage_executor != nullptr && disk_random_.Chance(0.5)) h.storage_executor->RunNext();
   for (SimDisk& disk : h.disks) {

@@ -31,6 +31,7 @@
 #include "tests/simulation/controllers/sim_disk.h"
 #include "tests/simulation/controllers/sim_kafka_listener.h"
 #include "tests/simulation/controllers/sim_raft_disk.h"
+#include "tests/simulation/controllers/sim_source_network.h"
 #include "tests/simulation/controllers/watched_file_system.h"
 
 namespace conclave::control_sim {
@@ -99,6 +100,11 @@ class ControlPlane {
     Release release = ThisRelease();
     // The output for a readable trace, or null. Must outlive this object.
     std::ostream* text = nullptr;
+    // The next fields let several clusters run in one virtual time. The scheduler must outlive this
+    // object. If it is null, the cluster has its own.
+    SimScheduler* scheduler = nullptr;
+    ClusterId cluster_id = ClusterId::FromRandom(1, 2);
+    std::string trace_prefix{};
   };
   ControlPlane(const Random& random, const Options& options);
   ~ControlPlane();
@@ -131,7 +137,7 @@ class ControlPlane {
   static std::string NameOf(int node);
   // Returns the first address of a node. MoveController() does not change it.
   static std::string EndpointTextOf(int node);
-  static ClusterId cluster_id();
+  ClusterId cluster_id() const { return options_.cluster_id; }
   static std::string RackName(int rack) { return "rack-" + std::to_string(rack); }
   void Start(int node);
   // Kills a broker for good. Start() ignores it until Revive() is called, and the cluster counts as
@@ -195,6 +201,7 @@ class ControlPlane {
   const controller::ControllerNode& ControllerAt(int node) const { return *host(node).controller; }
   DirectoryId DirectoryIdOf(int node) const { return host(node).disks[0].id; }
   MemoryNetwork& network() { return *network_; }
+  SimSourceNetwork& SourceNetworkOf(int broker) { return *host(broker).source_network; }
   // A controller's disk has only its snapshots.
   SimFileSystem& DiskOf(int node, int disk = 0) {
     return *DisksOf(node)[static_cast<size_t>(disk)].fs;
@@ -247,6 +254,7 @@ class ControlPlane {
     // A controller uses only the first one.
     std::array<SimDisk, kMaxDisks> disks;
     std::unique_ptr<Transport> transport;
+    std::unique_ptr<SimSourceNetwork> source_network;
     std::shared_ptr<security::NodeGate> gate;
     std::unique_ptr<controller::ControllerNode> controller;
     std::unique_ptr<broker::BrokerNode> broker;
@@ -284,7 +292,8 @@ class ControlPlane {
   Random random_;
   Random disk_random_;
   const Options options_;
-  SimScheduler scheduler_;
+  SimScheduler own_scheduler_;
+  SimScheduler& scheduler_ = options_.scheduler != nullptr ? *options_.scheduler : own_scheduler_;
   bucket::SimBucket bucket_{scheduler_, random_.Fork("bucket")};
   // Stopped executors to which events in flight still refer.
   std::vector<std::unique_ptr<SimExecutor>> graveyard_;
