@@ -86,3 +86,7 @@ def tier_canary(name, source):
         tags = ["canary"],
         deps = [name],
     )
+
+def link_canary(name, source, caught_by, first_seed = 1):
+    """Like canary(), for the simulation of two linked clusters."""
+    canary(name, source, caught_by, first_seed, needs = ["link"])

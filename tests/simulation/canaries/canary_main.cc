@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "tests/simulation/cluster/simulation.h"
+#include "tests/simulation/link/simulation.h"
 
 namespace conclave::cluster_sim {
 namespace {
@@ -17,7 +18,8 @@ namespace {
 constexpr uint64_t kSeeds = 200;
 
 // Command line arguments: the name of the bug, a part of the expected invariant's message, the seed
-// to try first, and the features without which the bug cannot be detected.
+// to try first, and the features without which the bug cannot be detected. The feature "link"
+// selects the simulation of two clusters.
 std::string g_canary;
 std::string g_caught_by;
 uint64_t g_first_seed = 1;
@@ -25,12 +27,15 @@ std::vector<std::string> g_needs;
 
 TEST(Canary, IsDetectedByTheExpectedInvariant) {
   FLAGS_minloglevel = google::GLOG_FATAL;
+  const bool has_link = std::ranges::count(g_needs, "link") > 0;
   uint64_t others = 0;
   for (uint64_t seed = g_first_seed, tried = 0; tried < kSeeds; ++seed) {
-    if (!SwarmOf(seed).Has(g_needs)) continue;
+    if (!has_link && !SwarmOf(seed).Has(g_needs)) continue;
     ++tried;
     const RunResult result =
-        RunSeed({.seed = seed, .may_have_bucket = std::ranges::count(g_needs, "bucket") > 0});
+        has_link
+            ? link_sim::RunSeed(seed)
+            : RunSeed({.seed = seed, .may_have_bucket = std::ranges::count(g_needs, "bucket") > 0});
     if (result.violation.empty()) continue;
     if (result.violation.find(g_caught_by) != std::string::npos) {
       std::cout << g_canary << " is caught by seed " << seed << ", after " << others

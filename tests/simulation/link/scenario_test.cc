@@ -166,10 +166,10 @@ TEST_P(LinkScenario, CopiesATableAgainIfItHasMissedTombstones) {
              {"delete.retention.ms", "20000"},
              {"min.cleanable.dirty.ratio", "0.01"}});
   // A link that keeps up has no cause to stop.
-  WriteFor(30);
+  WriteFor(70);
   link_.invariants().SetCause(place_, v1::COPY_STATE_MISSED_TOMBSTONES, true);
   link_.SetPaused(true);
-  WriteFor(35);
+  WriteFor(70);
   link_.SetPaused(false);
   link_.AwaitState(place_, v1::COPY_STATE_MISSED_TOMBSTONES, "deleted keys may survive in silence");
   ExpectReportedAndNotPromoted();

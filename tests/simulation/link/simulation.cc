@@ -75,7 +75,7 @@ class RoundTrip {
   void StartClients(Site& site) {
     clients_ = &NewApplications(site);
     clients_->StartProducers(transactors_);
-    clients_->StartGroup(kLateGroup);
+    if (has_late_group_) clients_->StartGroup(kLateGroup);
   }
 
   // Each cluster gets faults with this probability.
@@ -210,7 +210,7 @@ class RoundTrip {
     if (!AwaitWhole()) return;
     LinkOperator& link = sites_.to_west();
     // The copy falls behind, and a forced promotion may hit the middle of a transaction.
-    if (random_.Chance(0.5)) link.SetRate(300);
+    if (random_.Chance(0.5)) link.SetRate(700);
     BeginFaults(0.4, 12);
     RunUpTo(6);
     const bool force = random_.Chance(0.6);
@@ -263,6 +263,8 @@ class RoundTrip {
   Swarm of_east_ = DrawSite(random_.Fork("swarm of the east"));
   const Swarm of_west_ = DrawSite(random_.Fork("swarm of the west"));
   const int transactors_ = static_cast<int>(random_.Below(4));
+  // A promotion also waits for the offsets of this group, which would hide that it is too early.
+  const bool has_late_group_ = random_.Chance(0.6);
   TwoSites sites_;
   Site& east_ = sites_.east();
   Site& west_ = sites_.west();

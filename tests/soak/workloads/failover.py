@@ -85,8 +85,9 @@ class RoundTrip:
 
     def _return(self):
         self._episode.work(5)
-        for topic in self._episode.topics:
-            self._soak.rewound_topics.add(self._soak.ask("topic", "describe", topic.name)["topics"][0]["topic_id"])
+        self._soak.rewound_topics.add(self._soak.ask("topic", "describe", self._events.name)["topics"][0]["topic_id"])
+        # A compacted topic has a backup in the bucket, which a link cannot rewind. It copies the topic again.
+        self._soak.repeat("topic", "delete", self._table.name, "--purge", done_if="UNKNOWN_TOPIC")
         link = Link(self._episode, self._second, self._first, "--take-over", "--yes")
         self._episode.work(self._soak.seconds / 30)
         for topic in self._episode.topics:
