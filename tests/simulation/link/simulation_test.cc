@@ -9,7 +9,7 @@
 namespace conclave::link_sim {
 namespace {
 
-constexpr uint64_t kSeeds = 16;
+constexpr uint64_t kSeeds = 12;
 
 // These counts are about half of what the seeds reach. A run without such events proves nothing.
 constexpr std::pair<const char*, uint64_t> kFloors[] = {

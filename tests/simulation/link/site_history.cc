@@ -81,7 +81,9 @@ void SiteHistory::AddGroupRecord(const RecordView& record) {
     return;
   }
   const group::StoredOffset offset = group::ParseOffsetValue(*record.value).value();
-  listener_->OnOffset({offset.topic, name->partition.index.value()}, name->group, offset);
+  const Topic* topic = image_.FindTopic(name->partition.topic);
+  if (topic == nullptr || topic->deletion) return;
+  listener_->OnOffset({topic->name, name->partition.index.value()}, name->group, offset);
   groups[name->group] = offset;
 }
 
