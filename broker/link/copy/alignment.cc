@@ -40,6 +40,16 @@ Future<absl::StatusOr<v1::LinkRewind>> RewindWithMarkers(const LogPair& logs, Of
   co_return rewind;
 }
 
+// Returns `rewind`, or one to offset 0 if compaction may have changed earlier records because of
+// the records or the markers that `rewind` removes.
+Future<absl::StatusOr<v1::LinkRewind>> RespectCompaction(const LogPair& logs,
+                                                         v1::LinkRewind rewind) {
+  if (!logs.log.tombstone_retention) co_return rewind;
+  if (Offset(rewind.offset()) < logs.log.newest_segment) co_return v1::LinkRewind();
+  CO_ASSIGN_OR_RETURN(rewind, co_await RewindWithMarkers(logs, Offset(rewind.offset())));
+  co_return rewind.markers().empty() ? rewind : v1::LinkRewind();
+}
+
 v1::LinkedPartitionRecord WithRewind(const LogPair& logs, v1::LinkedPartitionRecord record,
                                      v1::LinkRewind rewind) {
   if (logs.target.CanRewind(Offset(rewind.offset()))) {
@@ -70,12 +80,16 @@ Future<absl::StatusOr<v1::LinkedPartitionRecord>> PlanAlignment(const LogPair& l
   CO_ASSIGN_OR_RETURN(const RecordComparison comparison,
                       co_await logs.CompareEnds(kRecordsToAlign, std::nullopt));
   if (comparison.equal_records() > 0) rewind.set_offset(comparison.agreed_end().value());
-  if (Offset(rewind.offset()) < logs.log.end) co_return WithRewind(logs, record, rewind);
+  if (Offset(rewind.offset()) < logs.log.end) {
+    CO_ASSIGN_OR_RETURN(rewind, co_await RespectCompaction(logs, rewind));
+    co_return WithRewind(logs, record, rewind);
+  }
   // Each tombstone that the log lacks was written after its last record.
   copying.set_complete_unix_ms(
       std::min(std::max<int64_t>(comparison.agreed_timestamp_ms(), 0), copying.complete_unix_ms()));
   if (!logs.log.open_transaction) co_return copying;
   CO_ASSIGN_OR_RETURN(rewind, co_await RewindWithMarkers(logs, *logs.log.open_transaction));
+  CO_ASSIGN_OR_RETURN(rewind, co_await RespectCompaction(logs, rewind));
   co_return WithRewind(logs, copying, rewind);
 }
 

@@ -22,6 +22,8 @@ struct CopyLog {
   Offset committed;
   Offset end;
   Offset tombstones_removed_below;
+  // The first offset of the newest segment, which the leader has not compacted.
+  Offset newest_segment;
   // The first offset of the oldest transaction without a marker. Only a topic that a link has taken
   // over can have one.
   std::optional<Offset> open_transaction;

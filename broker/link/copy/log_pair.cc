@@ -9,11 +9,19 @@
 namespace conclave::link {
 namespace {
 
-Future<absl::StatusOr<BatchRange>> ReadSource(const LogPair& logs, Offset from) {
+// A comparison needs about as many bytes from the source as it has from the copy. Further ones
+// would only bypass the rate limit.
+int32_t BytesToMatch(const BatchRange& copied) {
+  size_t bytes = 16 << 10;
+  for (const ProducedBatch& batch : copied.batches) bytes += batch.bytes.size();
+  return static_cast<int32_t>(std::min<size_t>(bytes, 1 << 20));
+}
+
+Future<absl::StatusOr<BatchRange>> ReadSource(const LogPair& logs, Offset from, int32_t max_bytes) {
   // A source that reads from an object store may send nothing at first.
   for (int attempt = 0; attempt < 10; ++attempt) {
     CO_ASSIGN_OR_RETURN(const auto fetched,
-                        co_await FetchOnce(logs.source, {logs.leader, from, 1 << 20}));
+                        co_await FetchOnce(logs.source, {logs.leader, from, max_bytes}));
     CO_ASSIGN_OR_RETURN(BatchRange range, CommittedBatches(fetched, from));
     if (range.end > from) co_return range;
     if (fetched.bounds.stable_end <= from) {
@@ -50,11 +58,11 @@ Future<absl::Status> LogPair::Compare(RecordComparison& comparison, Offset end,
   while (comparison.position() < end && comparison.difference().empty() &&
          source.executor().clock().Now() < deadline) {
     const Offset from = comparison.position();
-    if (theirs.end <= from) {
-      CO_ASSIGN_OR_RETURN(theirs, co_await ReadSource(*this, from));
-    }
     if (ours.end <= from) {
       CO_ASSIGN_OR_RETURN(ours, co_await target.Read(from));
+    }
+    if (theirs.end <= from) {
+      CO_ASSIGN_OR_RETURN(theirs, co_await ReadSource(*this, from, BytesToMatch(ours)));
     }
     for (BatchRange* range : {&ours, &theirs})
       std::erase_if(range->batches,
@@ -68,7 +76,8 @@ Future<absl::StatusOr<RecordComparison>> LogPair::CompareEnds(
     int64_t equal_records, std::optional<LeaderEpoch> last_source_epoch) const {
   for (int64_t offsets = 2 * equal_records;; offsets *= 8) {
     const Offset from = std::max(common_start(), common_end() - offsets);
-    RecordComparison comparison(from, {log.tombstone_retention.has_value(), last_source_epoch});
+    RecordComparison comparison(
+        from, {log.tombstone_retention.has_value(), last_source_epoch, log.open_transaction});
     CO_RETURN_IF_ERROR(co_await Compare(comparison, common_end(), MonotonicTime::Never()));
     if (comparison.equal_records() >= equal_records || from == common_start()) co_return comparison;
   }
@@ -76,8 +85,8 @@ Future<absl::StatusOr<RecordComparison>> LogPair::CompareEnds(
 
 Future<absl::StatusOr<v1::VerifyLinkResponse>> LogPair::Verify(Offset from, Offset end) const {
   const Offset last = std::min(end, common_end());
-  RecordComparison comparison(std::max(from, common_start()),
-                              {log.tombstone_retention.has_value()});
+  RecordComparison comparison(std::max(from, common_start()), {log.tombstone_retention.has_value(),
+                                                               std::nullopt, log.open_transaction});
   CO_RETURN_IF_ERROR(
       co_await Compare(comparison, last, source.executor().clock().Now() + Duration::Seconds(1)));
   v1::VerifyLinkResponse response;

@@ -90,6 +90,9 @@ absl::Status RecordComparison::Compare(const ProducedBatch* copy, const Produced
   const BatchHeader& ours = (copy != nullptr ? copy : source)->header;
   const BatchHeader& theirs = (source != nullptr ? source : copy)->header;
   const Offset first = std::min(ours.base_offset, theirs.base_offset);
+  if (source == nullptr && ours.is_transactional() && rules_.open_transaction &&
+      first >= *rules_.open_transaction)
+    return absl::OkStatus();
   int64_t equal = 0;
   if (ours.base_offset != theirs.base_offset || ours.last_offset() != theirs.last_offset() ||
       (source != nullptr && rules_.last_source_epoch &&

@@ -24,6 +24,9 @@ class RecordComparison {
     bool is_compacted = false;
     // The source's leader epoch in the last copied batch. A batch of a later epoch differs.
     std::optional<LeaderEpoch> last_source_epoch = std::nullopt;
+    // See CopyLog::open_transaction. From there on, a transactional batch that the source lacks is
+    // no difference, because a rewind may have removed the marker that aborts it.
+    std::optional<Offset> open_transaction = std::nullopt;
   };
 
   RecordComparison(Offset from, Rules rules) : position_(from), rules_(rules) {}
