@@ -9,6 +9,7 @@ import json
 import os
 import re
 import subprocess
+import urllib.request
 
 from kafka import CLUSTER_ID, SERVER, STORAGE_TOOL
 from loopback import listens, new_addresses, new_host
@@ -43,7 +44,7 @@ class _Cluster:
             if not listens(address):
                 return False
             with Connection(address, self.tls) as connection:
-                return len(connection.call("metadata", 12).get("brokers", [])) == len(self.brokers)
+                return len(connection.call("metadata", 11).get("brokers", [])) == len(self.brokers)
 
         for address in self.brokers.values():
             wait_until(lambda at=address: knows_all_brokers(at),
@@ -78,6 +79,17 @@ class ConclaveCluster(_Cluster):
 
     def pause_balancer(self):
         self._programs.output([*self.conclave_command(), "balance", "pause"])
+
+    def metric(self, broker, series, default=None):
+        """Returns a broker's value of a series, which is a name with its labels."""
+        node = next(it for it in self._description["nodes"] if it["name"] == f"broker-{broker}")
+        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        with opener.open(f"http://{node['http']}/metrics", timeout=60) as page:
+            values = re.findall(rf"(?m)^{re.escape(series)} (\S+)$", page.read().decode())
+        if not values and default is not None:
+            return default
+        assert len(values) == 1, f"broker {broker} has {len(values)} values of {series}"
+        return float(values[0])
 
     def start(self, brokers, settings):
         nodes = self._create("--host", new_host(), "--brokers", brokers,
@@ -126,42 +138,61 @@ class KafkaCluster(_Cluster):
     def __init__(self, programs, directory):
         super().__init__(programs, directory)
         self._processes = {}
+        self._unused = new_addresses()
+        self._controller = next(self._unused)
+        self.host = self._controller.partition(":")[0]
+        # The address of each broker, by the security protocol of the listener.
+        self.addresses = {}
         self.tls_brokers = {}
 
     def start(self, brokers, settings):
-        unused = new_addresses()
-        controller, *addresses = itertools.islice(unused, brokers + 1)
-        self.brokers = dict(enumerate(addresses, 1))
-        listeners = {node: {"broker": f"PLAINTEXT://{at}"} for node, at in self.brokers.items()}
-        if "ssl.keystore.location" in settings:
-            self.tls_brokers = dict(zip(self.brokers, unused))
-        for node, address in self.tls_brokers.items():
-            listeners[node]["broker"] += f",SSL://{address}"
+        self.addresses = {protocol: dict(enumerate(itertools.islice(self._unused, brokers), 1))
+                          for protocol in self._protocols(settings)}
+        self.brokers, self.tls_brokers = self.addresses["PLAINTEXT"], self.addresses.get("SSL", {})
+        listeners = {
+            node: {"broker": ",".join(f"{name}://{at[node]}" for name, at in self.addresses.items())}
+            for node in self.brokers}
         voter = 1 if brokers == 1 else self._CONTROLLER
-        listeners.setdefault(voter, {})["controller"] = f"CONTROLLER://{controller}"
-        replicas = min(brokers, 3)
+        listeners.setdefault(voter, {})["controller"] = f"CONTROLLER://{self._controller}"
+        protocols = ",".join(f"{it}:{it}" for it in self.addresses)
         settings = dict(settings)
         feature = f"transaction.version={settings.pop(TRANSACTION_VERSION, 2)}"
         for node, roles in listeners.items():
-            config = write_properties(self._directory / f"{node}.properties", {
+            config = self._write_config(node, {
                 "node.id": node, "process.roles": ",".join(roles),
-                "listeners": ",".join(roles.values()), "log.dirs": self._directory / str(node),
-                "controller.quorum.voters": f"{voter}@{controller}",
+                "listeners": ",".join(roles.values()),
+                "controller.quorum.voters": f"{voter}@{self._controller}",
                 "controller.listener.names": "CONTROLLER",
-                "listener.security.protocol.map": "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SSL:SSL",
-                "default.replication.factor": replicas, "min.insync.replicas": min(brokers, 2),
-                "offsets.topic.replication.factor": replicas, "offsets.topic.num.partitions": 4,
-                "transaction.state.log.replication.factor": replicas,
-                "transaction.state.log.num.partitions": 4,
-                "transaction.state.log.min.isr": min(brokers, 2),
-                "log.cleaner.dedupe.buffer.size": 8 << 20,
-                **{key: value.format(node=node) if isinstance(value, str) else json.dumps(value)
-                   for key, value in settings.items()}})
+                "listener.security.protocol.map": f"CONTROLLER:PLAINTEXT,{protocols}", **settings})
             self._programs.output(java(STORAGE_TOOL, "format", "-t", CLUSTER_ID, "-c", config,
-                                       "--feature", feature))
+                                       "--feature", feature, *self._format_options()))
         for node in listeners:
             self._launch(node)
         self._wait_until_ready()
+
+    def _protocols(self, settings):
+        return ["PLAINTEXT", "SSL"] if "ssl.keystore.location" in settings else ["PLAINTEXT"]
+
+    def _format_options(self):
+        return []
+
+    def _server_command(self, node):
+        return java(SERVER, self._config(node))
+
+    def _write_config(self, node, settings):
+        replicas, in_sync = min(len(self.brokers), 3), min(len(self.brokers), 2)
+        return write_properties(self._config(node), {
+            "log.dirs": self._directory / str(node),
+            "default.replication.factor": replicas, "min.insync.replicas": in_sync,
+            "offsets.topic.replication.factor": replicas, "offsets.topic.num.partitions": 4,
+            "transaction.state.log.replication.factor": replicas,
+            "transaction.state.log.num.partitions": 4, "transaction.state.log.min.isr": in_sync,
+            "log.cleaner.dedupe.buffer.size": 8 << 20,
+            **{key: value.format(node=node) if isinstance(value, str) else json.dumps(value)
+               for key, value in settings.items()}})
+
+    def _config(self, node):
+        return self._directory / f"{node}.properties"
 
     def _log(self, node):
         return self._directory / f"{node}.log"
@@ -169,8 +200,7 @@ class KafkaCluster(_Cluster):
     def _launch(self, node):
         with open(self._log(node), "ab") as log:
             self._processes[node] = self._programs.start(
-                java(SERVER, self._directory / f"{node}.properties"), stdout=log,
-                stderr=log, cwd=self._directory)
+                self._server_command(node), stdout=log, stderr=log, cwd=self._directory)
 
     def _wait_until_ready(self):
         for node, address in self.brokers.items():

@@ -14,6 +14,7 @@ from pathlib import Path
 from processes import PROGRAM_TIMEOUT_S, ProgramFailed, print_message
 
 KAFKA = "4.4.0"
+OLD_KAFKA = "2.8.2"
 KAFKA_PYTHON = "3.0.12"
 FRANZ_GO = "v1.22.3"
 KAFKA_GO = "v0.4.51"
@@ -154,6 +155,11 @@ def _jars(name, artifacts):
 def kafka_jars():
     """Returns a directory with the jars of Kafka's server and its tools."""
     return _jars("kafka", KAFKA_JARS)
+
+
+def old_kafka_jars():
+    """Returns a directory with the jars of an old Kafka and of ZooKeeper."""
+    return _jars("kafka", [("kafka_2.13", OLD_KAFKA, "")])
 
 
 def connect_jars():

@@ -1,8 +1,5 @@
 """A local Conclave cluster in which each of three brokers has a rack of its own."""
 
-import re
-import urllib.request
-
 from clusters import ConclaveCluster
 
 
@@ -26,11 +23,3 @@ class RackCluster(ConclaveCluster):
     def client_command(self, *arguments):
         """Returns the command line that runs the conclave command against this cluster."""
         return [self._conclave, "--bootstrap", self.grpc_bootstrap, *arguments]
-
-    def metric(self, broker, series):
-        """Returns a broker's value of a series, which is a name with its labels."""
-        opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-        with opener.open(f"http://{self._nodes[broker]['http']}/metrics", timeout=60) as page:
-            values = re.findall(rf"(?m)^{re.escape(series)} (\S+)$", page.read().decode())
-        assert len(values) == 1, f"broker {broker} has {len(values)} values of {series}"
-        return float(values[0])

@@ -10,10 +10,14 @@ from pathlib import Path
 
 import topics
 from clusters import TRANSACTION_VERSION, ConclaveCluster, KafkaCluster
+from old_kafka import OldKafkaCluster
 from processes import ProgramFailed
 from rack_cluster import RackCluster
 from secured_cluster import SecuredCluster
+from secured_kafka import SecuredKafka
 from table import FAILED, PASSED, SKIPPED
+
+_KAFKAS = {"kafka": KafkaCluster, "old-kafka": OldKafkaCluster, "secured-kafka": SecuredKafka}
 
 
 class Skipped(Exception):
@@ -54,7 +58,7 @@ class Session:
         """Runs a new cluster of the system under test, or of `system`, while the block runs."""
         system = system or self.against
         directory = self.new_directory(system)
-        cluster = (KafkaCluster(self.programs, directory) if system == "kafka"
+        cluster = (_KAFKAS[system](self.programs, directory) if system in _KAFKAS
                    else ConclaveCluster(self.programs, directory, self._conclave))
         return self._running(cluster, brokers, settings)
 

@@ -1,4 +1,5 @@
-"""Prepares topics and checks their contents, without the client that is being judged."""
+"""Prepares topics and checks their contents, without the client that is being judged. The requests
+have versions that Kafka 2.8 knows."""
 
 import struct
 
@@ -23,7 +24,7 @@ def whole_batches(data):
 
 def partitions(cluster, topic, broker=1):
     """Returns the metadata of the topic's partitions, in the order of their numbers."""
-    described = call(cluster, broker, "metadata", 12, topics=[{"name": topic}],
+    described = call(cluster, broker, "metadata", 11, topics=[{"name": topic}],
                      allow_auto_topic_creation=False)["topics"][0]
     return sorted(described["partitions"], key=lambda it: it["partition_index"])
 
@@ -50,7 +51,7 @@ def create(cluster, topic, count=1, replicas=None, settings=None):
 def wait_until_in_sync(cluster):
     wait_until(lambda: all(
         len(partition["isr_nodes"]) == len(partition["replica_nodes"])
-        for topic in call(cluster, 1, "metadata", 12, topics=None)["topics"]
+        for topic in call(cluster, 1, "metadata", 11, topics=None)["topics"]
         for partition in topic["partitions"]), "all replicas are in sync", timeout=180)
 
 
@@ -88,7 +89,7 @@ def read(cluster, topic, partition=0):
 def end_offset(cluster, topic, partition=0):
     def ask():
         leader = max(partitions(cluster, topic)[partition]["leader_id"], 1)
-        response = call(cluster, leader, "list_offsets", 7, replica_id=-1, topics=[{
+        response = call(cluster, leader, "list_offsets", 6, replica_id=-1, topics=[{
             "name": topic, "partitions": [{"partition_index": partition, "timestamp": -1}]}])[
                 "topics"][0]["partitions"][0]
         return response["error_code"] == "NONE" and response

@@ -2,6 +2,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.util.Scanner;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.common.functions.MapFunction;
 import org.apache.flink.api.common.serialization.SimpleStringSchema;
@@ -12,6 +13,7 @@ import org.apache.flink.connector.kafka.sink.KafkaRecordSerializationSchema;
 import org.apache.flink.connector.kafka.sink.KafkaSink;
 import org.apache.flink.connector.kafka.source.KafkaSource;
 import org.apache.flink.connector.kafka.source.enumerator.initializer.OffsetsInitializer;
+import org.apache.flink.core.execution.SavepointFormatType;
 import org.apache.flink.runtime.state.FunctionInitializationContext;
 import org.apache.flink.runtime.state.FunctionSnapshotContext;
 import org.apache.flink.streaming.api.checkpoint.CheckpointedFunction;
@@ -23,7 +25,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 /**
  * Reads records "PARTITION NUMBER" from the topic input, and writes "PARTITION NUMBER SUM" to the
  * topic output. The arguments are the bootstrap servers, a file with Flink's settings, and the lock
- * file of the CheckpointGate.
+ * file of the CheckpointGate. A line on stdin stops the job with a savepoint in that directory.
  */
 public class SumJob {
   /** Appends the sum of the partition's numbers so far, which is part of each checkpoint. */
@@ -107,6 +109,11 @@ public class SumJob {
         .map(new CheckpointGate(arguments[2]))
         .setParallelism(1)
         .sinkTo(new DiscardingSink<>());
-    environment.execute("sums");
+    var job = environment.executeAsync("sums");
+    var stopper = new Thread(() -> job.stopWithSavepoint(
+        false, new Scanner(System.in).nextLine(), SavepointFormatType.CANONICAL));
+    stopper.setDaemon(true);
+    stopper.start();
+    job.getJobExecutionResult().get();
   }
 }

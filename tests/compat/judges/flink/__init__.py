@@ -4,6 +4,7 @@ killed during a transaction of the job. Flink is killed, too, and restored from 
 import contextlib
 import fcntl
 import functools
+import subprocess
 from pathlib import Path
 
 import install
@@ -19,16 +20,16 @@ _PARTITIONS = 6
 _TIMEOUT_S = 180
 
 
-class _Job:
-    """Runs SumJob and all parts of Flink in one process, until the exit stack is closed."""
+class SumJob:
+    """Runs SumJob.java and all parts of Flink in one process, until the exit stack is closed."""
 
-    def __init__(self, session, cluster, stack):
+    def __init__(self, session, cluster, stack, settings=None):
         self._session = session
         self._cluster = cluster
         self._stack = stack
         self._checkpoints = session.new_directory("checkpoints")
         self._gate = self._checkpoints / "gate"
-        self._start({})
+        self._start(settings or {})
 
     def _start(self, settings):
         directory = self._session.new_directory("job")
@@ -45,7 +46,8 @@ class _Job:
         self._log = directory / "log"
         # Flink cannot remove its temporary files when it is killed.
         self._process = self._stack.enter_context(self._session.programs.running(
-            command, self._log, env={"JDK_JAVA_OPTIONS": f"-Djava.io.tmpdir={directory}"}))
+            command, self._log, stdin=subprocess.PIPE,
+            env={"JDK_JAVA_OPTIONS": f"-Djava.io.tmpdir={directory}"}))
 
     def wait_until(self, condition, what):
         wait_until(lambda: check_alive(self._process, self._log) or condition(),
@@ -60,6 +62,13 @@ class _Job:
 
     def kill(self):
         self._session.programs.kill(self._process)
+
+    def stop_with_savepoint(self):
+        """Returns the directory of the savepoint."""
+        directory = self._session.new_directory("savepoints")
+        self._process.communicate(f"{directory.as_uri()}\n".encode(), _TIMEOUT_S)
+        expect_equal(self._process.returncode, 0, f"the exit code of Flink; see {self._log}")
+        return next(directory.glob("*/_metadata")).parent
 
     def restore(self):
         """Starts a new process from the last complete checkpoint."""
@@ -87,7 +96,7 @@ class _Pipeline:
         self._uncommitted = self._new_reader("read_uncommitted")
         # Each partition of the input has the numbers below this one.
         self._count = 0
-        self.job = _Job(session, cluster, stack)
+        self.job = SumJob(session, cluster, stack)
 
     def _write(self):
         for partition in range(_PARTITIONS):
