@@ -23,9 +23,9 @@ _JVM = ["-Xms1g", "-Xmx1g", "-server", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20"
 _DAY_MS = 86_400_000
 
 
-def java(main, *arguments):
+def java(main, *arguments, jars=None):
     """Returns the command that runs a class from Kafka's jars, or a source file that uses them."""
-    return ["java", *_JVM, "-cp", install.kafka_jars() / "*", main, *arguments]
+    return ["java", *_JVM, "-cp", (jars or install.kafka_jars()) / "*", main, *arguments]
 
 
 def _settings(node, addresses, directory, tls_dir):

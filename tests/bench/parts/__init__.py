@@ -77,6 +77,8 @@ PARTS = {
     **_NATIVE,
     **_NEIGHBOURS,
     **_BUCKET,
+    "link": Part("parts.link.measure", "a link and MirrorMaker 2 copy from Kafka (8 GB of disk)", rounds=1,
+                 measures_conclave=False),
     "balance": Part("parts.balance.measure", "acknowledgements while the balancer works (20 GB of disk)", rounds=1),
     "balance-slow": Part("parts.balance.measure", "the same with a limit of 20 MiB/s", rounds=1, arguments=("20MiB",)),
     "compaction": Part("parts.compaction.measure", "compaction of 2 GiB, with and without kills", rounds=1),
