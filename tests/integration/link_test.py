@@ -1,0 +1,208 @@
+"""Links two real clusters with 'conclave link'. tests/compat has the tests with Kafka as the source."""
+
+import json
+import os
+import shlex
+import stat
+import tarfile
+import unittest
+from pathlib import Path
+
+import test_main
+from conclave_cluster import Cluster
+from manual_cluster import ManualCluster, Node
+from waiting import wait_until
+
+
+def records(cluster, topic):
+    """Returns all records with their partitions, offsets and timestamps."""
+    return sorted(cluster.must("consume", topic, "--from-beginning", "--exit-at-end", "--format", "json").splitlines())
+
+
+def write(cluster, topic, count, text="record"):
+    cluster.must("produce", topic, stdin="".join(f"{text}-{i}\n" for i in range(count)))
+
+
+def origin(cluster):
+    return "--from", cluster.description["kafka_bootstrap"]
+
+
+def status(cluster, link):
+    return cluster.json("link", "status", link)["links"][0]
+
+
+class LinkCase(unittest.TestCase):
+    def refused(self, cluster, text, *arguments, code=1, **options):
+        result = cluster.cli(*arguments, **options)
+        self.assertIn(text, result.stdout + result.stderr)
+        self.assertEqual(result.returncode, code)
+        return result.stdout + result.stderr
+
+    def expect_copy(self, source, copy, link, topic):
+        expected = records(source, topic)
+        copy.must("link", "status", link, "--wait", "--timeout", 60)
+        wait_until(lambda: records(copy, topic) == expected, f"both sides have the same records in {topic}")
+
+
+class PlainLinkTest(LinkCase):
+    """Each test has its own topic, and a link with the same name."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.old = cls.enterClassContext(Cluster(controllers=1, brokers=1, shards=None))
+        cls.new = cls.enterClassContext(Cluster(controllers=1, brokers=2))
+
+    def link(self, name, *topic_options):
+        self.old.must("topic", "create", name, *topic_options)
+        write(self.old, name, 20)
+        self.assertIn("copies 1 topic", self.new.must("link", "create", name, *origin(self.old), "--topics", name))
+        self.addCleanup(self.new.cli, "link", "delete", name, "--yes")
+        self.expect_copy(self.old, self.new, name, name)
+
+    def test_a_topic_and_its_group_move(self):
+        self.link("orders", "--partitions", 3, "--config", "retention.ms=123456789")
+        self.assertIn("123456789", self.new.must("topic", "describe", "orders", "--output", "json"))
+        self.refused(self.new, "link", "produce", "orders", stdin="early\n")
+        self.assertRegex(self.new.must("link", "status", "--partitions"), r"orders +3 +copying +\[#+\] 100%")
+        self.assertEqual(self.new.json("link", "verify", "orders")["equal_records"], 20)
+
+        self.old.must("offsets", "set", "billing", "orders", "--to", "end")
+        write(self.old, "orders", 1, "unread")
+        self.new.must("link", "move-group", "orders", "billing")
+        self.assertEqual(self.new.must("consume", "orders", "--group", "billing", "--count", 1), "unread-0\n")
+
+        write(self.old, "orders", 5)
+        self.assertEqual(self.new.json("link", "promote", "orders")["topics"], ["orders"])
+        self.assertEqual(records(self.new, "orders"), records(self.old, "orders"))
+        write(self.new, "orders", 1)
+        self.assertEqual(self.new.json("link", "verify", "orders")["equal_records"], 26)
+        write(self.old, "orders", 1, "late")
+        wait_until(lambda: "orders" in self.new.cli("cluster", "health").stdout, "health reports the late write")
+        self.new.must("link", "delete", "orders")
+
+    def test_an_overtaken_copy_stops_until_its_repair(self):
+        self.link("logs")
+        self.new.must("link", "pause", "logs")
+        self.refused(self.new, "is paused", "link", "status", "logs", "--wait")
+        # The restart ends the fetch that waits at the source.
+        self.old.kill("broker-1")
+        self.old.restart("broker-1")
+        write(self.old, "logs", 20)
+        self.old.must("topic", "delete-records", "logs", "--partition", 0, "--before", 30)
+        self.new.must("link", "resume", "logs")
+        wait_until(lambda: status(self.new, "logs")["topics"][0]["state"] == "stopped", "the copy stops")
+        self.refused(self.new, "logs", "link", "promote", "logs", "--timeout", 1, code=3)
+        self.refused(self.new, "logs-0: ", "link", "repair", "logs")
+        self.new.must("link", "repair", "logs", stdin="yes\n")
+        self.expect_copy(self.old, self.new, "logs", "logs")
+        self.refused(self.new, "were not promoted", "link", "delete", "logs")
+
+    def test_the_old_cluster_becomes_the_copy_after_a_disaster(self):
+        self.link("ledger")
+        self.refused(self.new, "Nothing was changed", "link", "promote", "ledger", "--force")
+        self.old.kill("broker-1")
+        self.new.must("link", "promote", "ledger", "--force", "--yes")
+        self.old.restart("broker-1")
+        write(self.old, "ledger", 3, "lost")
+        write(self.new, "ledger", 5, "kept")
+        back = ("link", "create", "back", *origin(self.new), "--topics", "ledger", "--take-over")
+        self.refused(self.old, "  ledger\n", *back)
+        self.old.must(*back, "--yes")
+        self.expect_copy(self.new, self.old, "back", "ledger")
+
+    def test_settings_change_and_mistakes_are_explained(self):
+        self.link("first")
+        self.old.must("topic", "create", "second")
+        self.new.must("link", "alter", "first", "--topics", "first|second", "--rate", "1MiB")
+        wait_until(lambda: len(status(self.new, "first")["topics"]) == 2, "the link has both topics")
+        self.assertEqual(status(self.new, "first")["link"]["settings"]["bytes_per_second"], 1 << 20)
+        self.refused(self.new, "name a change", "link", "alter", "first", code=2)
+        self.refused(self.new, "RESOURCE_NOT_FOUND", "link", "status", "none")
+        self.refused(self.new, "has no topic", "link", "verify", "first", "none")
+        self.refused(self.new, "a Kafka listener", "link", "check", "--from", self.old.bootstrap)
+        self.refused(self.new, "not a regular expression", "link", "check", *origin(self.old), "--topics", "(")
+        self.refused(self.new, "INVALID_CONFIG", "link", "create", "loop", *origin(self.new))
+
+
+class ExposedSecretTest(LinkCase):
+    def test_a_secret_does_not_leave_the_machine_without_tls(self):
+        cluster = ManualCluster(0, {})
+        self.addCleanup(cluster.close)
+        # No machine has this address (RFC 5737).
+        Node(cluster, "broker", 1, {"controllers": cluster.bootstrap(), "advertised.listener": "192.0.2.1:7400",
+                                    "security.insecure": "true"}).format().start()
+        wait_until(lambda: cluster.must("broker", "list")["brokers"], "the broker is registered")
+        login = Path(cluster.dir, "login.properties")
+        login.write_text("security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\nsasl.username=a\nsasl.password=b\n")
+        self.refused(cluster, "--allow-plaintext-secret", "link", "check", "--from", "kafka:9092", "--command-config", login)
+
+
+class SecuredLinkTest(LinkCase):
+    def setUp(self):
+        self.old = self.enterContext(Cluster(controllers=1, brokers=1, secure=True, shards=None))
+        self.new = self.enterContext(Cluster(controllers=1, brokers=2, secure=True, shards=None))
+        self.login = (*origin(self.old), "--command-config", self.old.description["kafka_properties_file"])
+        self.password = Path(self.old.description["admin_password_file"]).read_text(encoding="utf-8").strip()
+
+    def expect_refusals(self):
+        self.refused(self.new, "SASL_SSL", "link", "check", *origin(self.old))
+        wrong = Path(self.old.dir, "wrong.properties")
+        wrong.write_text(Path(self.login[-1]).read_text().replace(self.password, self.password + "x"))
+        self.assertNotIn(self.password, self.refused(self.new, "refused the login", "link", "check", *self.login[:-1], wrong))
+        watcher = self.new.add_user("watcher", "--operation", "describe", "--cluster")
+        wait_until(lambda: self.new.cli("link", "status", "--client-config", watcher).returncode == 0, "the user exists")
+        wait_until(lambda: "CLUSTER_AUTHORIZATION_FAILED" in self.new.cli(
+            "link", "create", "old", *self.login, "--client-config", watcher).stderr, "the user is refused")
+        self.assertEqual(self.new.json("link", "status")["links"], [])
+
+    def files_with(self, text):
+        def contains(path):
+            try:
+                return path.is_file() and text.encode() in path.read_bytes()
+            except FileNotFoundError:
+                return False
+
+        return list(filter(contains, Path(self.new.dir).rglob("*")))
+
+    def expect_secret_only_in_its_files(self):
+        wait_until(lambda: "audit.jsonl" in [it.name for it in self.files_with("CreateLink")], "the creation is audited")
+        self.assertEqual([(it.name, stat.S_IMODE(it.stat().st_mode)) for it in self.files_with(self.password)],
+                         [("link-logins", 0o600)] * 2)
+        bundle = os.path.join(self.old.dir, "bundle.tar.gz")
+        self.new.must("cluster", "bundle", "--file", bundle)
+        with tarfile.open(bundle) as archive:
+            files = {it.name.partition("/")[2]: archive.extractfile(it).read().decode() for it in archive}
+        self.assertEqual(json.loads(files["cluster/links.json"])["links"][0]["link"]["name"], "old")
+        self.assertEqual([name for name, text in files.items() if self.password in text], [])
+
+    def may(self, operation, *resource):
+        return self.new.cli("acl", "explain", "--user", "shop", "--operation", operation, *resource).returncode == 0
+
+    def test_a_link_logs_in_copies_acls_and_keeps_its_secret(self):
+        self.old.must("topic", "create", "orders", "--partitions", 4)
+        write(self.old, "orders", 20)
+        self.old.add_user("shop", "--operation", "read", "--topic", "orders", "--topic", "unlinked")
+        self.old.must("acl", "add", "--user", "shop", "--operation", "write", "--topic-prefix", "ord", "--transactional-id", "a b")
+        self.expect_refusals()
+        check = self.new.must("link", "check", *self.login)
+        self.assertIn("conclave user add shop\n", check)
+        self.new.must(*shlex.split(next(line for line in check.splitlines() if "'a b'" in line))[1:])
+        self.assertTrue(self.may("write", "--transactional-id", "a b"))
+
+        self.new.must("link", "create", "old", *self.login)
+        self.expect_copy(self.old, self.new, "old", "orders")
+        wait_until(lambda: self.may("read", "--topic", "orders"), "the ACL is copied")
+        self.assertFalse(self.may("read", "--topic", "unlinked") or self.may("write", "--topic", "orders"))
+        self.expect_secret_only_in_its_files()
+
+        self.new.must("link", "alter", "old", *self.login, "--acls", "wildcards")
+        wait_until(lambda: self.may("write", "--topic", "orders"), "the prefix applies to the linked topic")
+        self.assertFalse(self.may("write", "--topic", "ordinary"))
+        self.new.kill_nodes()
+        self.new.restart("--all")
+        write(self.old, "orders", 20)
+        self.expect_copy(self.old, self.new, "old", "orders")
+
+
+if __name__ == "__main__":
+    test_main.main(__name__)
