@@ -369,11 +369,17 @@ void ReplicaSet::ApplyPartition(const PartitionId& id) {
 
 bool ReplicaSet::Rewind(Replica& replica) {
   const v1::LinkRewind& rewind = image_.links().CopyOf(replica.id()).rewind();
-  if (!replica.MustRewind(Offset(rewind.offset()), LeaderEpoch(rewind.leader_epoch())))
+  if (rewind.leader_epoch() == 0) return false;
+  const LeaderEpoch epoch(rewind.leader_epoch());
+  const bool must_rewind = replica.MustRewind(Offset(rewind.offset()), epoch);
+  // After a crash, a stored high watermark from before the rewind would declare new records
+  // committed.
+  if (!must_rewind &&
+      (replica.log().last_epoch() >= epoch || !checkpointer_.CorrectHighWatermark(replica)))
     return false;
   receiver_.End(replica.id());
   replica.EndRole();
-  replica.Rewind(Offset(rewind.offset()));
+  if (must_rewind) replica.Rewind(Offset(rewind.offset()));
   if (!replica.is_truncating()) postponed_rewinds_.insert(replica.id());
   return true;
 }

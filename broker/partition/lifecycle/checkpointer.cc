@@ -50,6 +50,7 @@ void Checkpointer::StoreHighWatermarks() {
     return Finished();
   }
   storing_high_watermarks_ = true;
+  written_high_watermarks_ = offsets;
   background_.Post([this, offsets = std::move(offsets)]() mutable {
     absl::Status written = directory_->WriteHighWatermarks(offsets, shard_);
     executor_.Post([this, offsets = std::move(offsets), written = std::move(written)]() mutable {
@@ -69,6 +70,15 @@ Offset Checkpointer::StoredHighWatermarkOf(const PartitionId& id) const {
   if (!stored_high_watermarks_) return directory_->StoredHighWatermarkOf(id);
   const auto found = stored_high_watermarks_->find({id.topic, id.index});
   return found == stored_high_watermarks_->end() ? Offset(0) : found->second;
+}
+
+bool Checkpointer::CorrectHighWatermark(const Replica& replica) {
+  const PartitionId id = replica.id();
+  const Offset running =
+      storing_high_watermarks_ ? written_high_watermarks_[{id.topic, id.index}] : Offset(0);
+  if (std::max(running, StoredHighWatermarkOf(id)) <= replica.log().log_end()) return false;
+  StoreHighWatermarks();
+  return true;
 }
 
 // --- Recovery points

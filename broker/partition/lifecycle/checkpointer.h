@@ -55,6 +55,9 @@ class Checkpointer {
   // Reports that the log of a partition was removed or replaced.
   void MarkStale(const PartitionId& id) { stale_[id] = {}; }
   bool IsStale(const PartitionId& id) const { return stale_.contains(id); }
+  // Returns true if the file may have a high watermark beyond the end of the replica's log. It then
+  // begins to write the file again, unless a write is running.
+  bool CorrectHighWatermark(const Replica& replica);
 
   // Writes both files on this thread. `replicas` are the closed logs. Use it for a clean stop.
   template <class Replicas>
@@ -98,6 +101,8 @@ class Checkpointer {
   uint64_t seconds_ = 0;
   // The high watermarks that this process has written last; nullopt if it has written none.
   std::optional<Offsets> stored_high_watermarks_;
+  // The high watermarks of the last write that this process has begun.
+  Offsets written_high_watermarks_;
   bool storing_high_watermarks_ = false;
   bool storing_recovery_points_ = false;
   std::map<PartitionId, Stale> stale_;
