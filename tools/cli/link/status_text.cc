@@ -147,7 +147,10 @@ std::string ProblemsText(const v1::LinkStatus& status) {
         names.size() > 1 ? absl::StrCat(" and ", names.size() - 1, " more") : "";
     problems.push_back(absl::StrCat(names.front(), more, ": ", problem));
   }
-  if (is_new(status.sync().problem())) problems.push_back(status.sync().problem());
+  const std::string& sync_problem = status.sync().problem();
+  if (is_new(sync_problem) && !partitions_by_problem.contains(sync_problem)) {
+    problems.push_back(sync_problem);
+  }
   return ListText("\nNot copied:", status.sync().omissions()) + ListText("\nProblems:", problems) +
          findings;
 }

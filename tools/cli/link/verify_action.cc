@@ -77,9 +77,9 @@ absl::StatusOr<Comparison> CompareTopics(const LinkContext& context) {
 
 absl::StatusOr<int> VerifyLink(const LinkContext& context) {
   ASSIGN_OR_RETURN(const Comparison total, CompareTopics(context));
-  std::string text =
-      absl::StrCat("Both sides have the same ", CountText(total.equal_records, "record"), " in ",
-                   CountText(total.partitions, "partition"), ".\n");
+  std::string text = absl::StrCat(
+      "What is copied so far agrees with the source: ", CountText(total.equal_records, "record"),
+      " in ", CountText(total.partitions, "partition"), ".\n");
   if (total.compacted_records > 0) {
     absl::StrAppend(&text, "Compaction has removed ", CountText(total.compacted_records, "record"),
                     " on one side only.\n");
