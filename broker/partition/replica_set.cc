@@ -566,7 +566,11 @@ void ReplicaSet::EverySecond() {
   if (!lease_.IsMetadataCurrent()) EndFollowerReads();
   if (run_state_.IsRunning() && has_roles_) {
     FreeUploadedSpace();
-    for (const PartitionId& id : std::exchange(postponed_rewinds_, {})) ApplyPartition(id);
+    if (!postponed_rewinds_.empty()) {
+      for (const PartitionId& id : std::exchange(postponed_rewinds_, {})) ApplyPartition(id);
+      reporter_.Update();
+      if (observer_) observer_(nullptr);
+    }
     RetryFailedCreations();
     journal_.Update();
     producer_expiry_.Tick(environment_.executor.clock().Now());
