@@ -220,7 +220,10 @@ class RoundTrip {
       link.Promote(force);
       clients_->Kill();
     } else {
+      link.SetPaused(random_.Chance(0.6));
+      RunUpTo(8);
       clients_->Stop();
+      link.SetPaused(false);
       link.Promote(force);
       link.CheckOffsets(kLateGroup);
     }

@@ -11,9 +11,22 @@ namespace {
 
 constexpr uint64_t kSeeds = 12;
 
-// These counts are about half of what the seeds reach. A run without such events proves nothing.
+// Most of these counts are about half of what the seeds reach. A run without such events proves
+// nothing.
 constexpr std::pair<const char*, uint64_t> kFloors[] = {
-    {"records copied", 1},
+    {"records copied", 6000},
+    {"gaps copied", 1000},
+    {"offsets copied", 130},
+    {"records verified", 4000},
+    {"records set aside", 200},
+    {"rewinds", 15},
+    {"forced promotions", 4},
+    {"clean promotions", 13},
+    {"COPY_STATE_DIVERGED", 1},
+    {"sources that have grown", 2},
+    {"uploaded segments given up", 20},
+    {"links cut", 10},
+    {"nodes without power", 35},
 };
 
 TEST(LinkSimulation, KeepsAllInvariants) {
