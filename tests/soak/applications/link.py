@@ -31,7 +31,8 @@ class Link:
         self._soak, self._copy = episode.soak, copy
         self._name = episode.new_name("link").replace(".", "-")
         self.run("create", "--from", source.bootstrap(kafka=True), "--command-config", _login_file(source),
-                 "--topics", "|".join(re.escape(it.name) for it in episode.topics), *options, done_if="exists")
+                 "--topics", "|".join(re.escape(it.name) for it in episode.topics),
+                 "--groups", rf"{episode.name}\..*", *options, done_if="exists")
 
     def run(self, verb, *options, done_if=None):
         """Repeats a command until it succeeds."""
