@@ -11,9 +11,11 @@
 #include "broker/group/names.h"
 #include "broker/group/record_writer.h"
 #include "broker/group/records.h"
+#include "broker/group/rewound_offsets.h"
 #include "broker/group/runtime_types.h"
 #include "broker/group/topic_view.h"
 #include "broker/group/types.h"
+#include "common/base/error/error.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/strong_int.h"
 #include "common/base/types/time.h"
@@ -42,8 +44,7 @@ std::optional<StoredOffset> CopiedOffsetFor(const GroupRuntime& runtime,
   // The leader epochs of the source have no meaning here.
   StoredOffset next{Offset(asked.offset()), LeaderEpoch(-1), asked.metadata(), topic->name, now};
   if (next.metadata.size() > runtime.config().max_offset_metadata_bytes) next.metadata.clear();
-  if (const auto restored = runtime.topics().FindRestoredEnd(id))
-    next.restore_epoch = restored->restore_epoch;
+  next.restore_epoch = EpochOfLastTruncation(runtime.topics(), id);
   const StoredOffset* stored = FindStoredOffset(runtime, copy.group(), id);
   if (stored == nullptr) return next;
   const bool may_lower = asked.has_previous() && Offset(asked.previous()) == stored->offset;
@@ -57,12 +58,13 @@ std::optional<StoredOffset> CopiedOffsetFor(const GroupRuntime& runtime,
   return is_same && !is_old ? std::nullopt : std::optional(next);
 }
 
-bool HasTopicsOutsideLink(const GroupRuntime& runtime, const v1::CopyOffsetsRequest& copy) {
+// Returns true if the group has an offset that the link may not replace, also in a promoted topic.
+bool HasOwnOffsets(const GroupRuntime& runtime, const v1::CopyOffsetsRequest& copy) {
   const Group* group = runtime.speculative().Find(copy.group());
   return group != nullptr && std::ranges::any_of(group->offsets, [&](const auto& entry) {
-           const auto* linked = runtime.topics().links().FindTopic(entry.first.topic);
-           return !runtime.topics().IsDeleted(entry.first.topic) &&
-                  (linked == nullptr || linked->link_id() != copy.link_id());
+           return entry.second.moved_from_link == copy.link_id() ||
+                  (!runtime.topics().IsDeleted(entry.first.topic) &&
+                   runtime.topics().links().CopyingLinkOf(entry.first.topic) != copy.link_id());
          });
 }
 
@@ -73,9 +75,18 @@ void StoreCopiedOffsets(GroupRuntime& runtime, const PresentMembers& members, Re
   if (!runtime.AcceptRequest(request, now)) return;
   if (absl::Status valid = CheckGroupId(copy.group()); !valid.ok())
     return runtime.Refuse(request, valid);
+  // A source could otherwise fill the memory by listing other groups in each round.
+  constexpr size_t kMaxGroupsOfCoordinator = 5000;
+  if (runtime.speculative().groups().size() >= kMaxGroupsOfCoordinator &&
+      runtime.speculative().Find(copy.group()) == nullptr) {
+    return runtime.Refuse(
+        request,
+        MakeError(v1::POLICY_VIOLATION,
+                  "this cluster has too many groups. Delete some, and select fewer with --groups"));
+  }
   v1::CopyOffsetsResponse response;
   response.set_has_members(members.Count(copy.group()) > 0);
-  response.set_has_other_topics(HasTopicsOutsideLink(runtime, copy));
+  response.set_has_other_topics(HasOwnOffsets(runtime, copy));
   RecordWriter writer = runtime.NewWriter(now);
   for (const v1::CopyOffsetsRequest::Offset& asked : copy.offsets()) {
     const PartitionId id = PartitionIdIn(asked);

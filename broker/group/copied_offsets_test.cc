@@ -64,5 +64,36 @@ TEST_F(CopiedOffsetsTest, OnlyALaterLinkReplacesTheCommitOfAClient) {
   EXPECT_EQ(Copy(10, 5), 10);
 }
 
+TEST_F(CopiedOffsetsTest, ARewindLowersOnlyEarlierCommits) {
+  const PartitionId id = harness_.P("t", 0);
+  const auto rewind = [&](int64_t offset, int32_t epoch) {
+    v1::LinkedPartitionRecord record;
+    record.set_begin_offset(3);
+    record.mutable_rewind()->set_offset(offset);
+    record.mutable_rewind()->set_leader_epoch(epoch);
+    links_.SetPartition(id, record);
+  };
+  harness_.Commit("g", "", -1, id, 20);
+  rewind(10, 1);
+  harness_.SetTopic("t", 1);
+  EXPECT_EQ(Copy(30, 0), 10);
+  harness_.Commit("g", "", -1, id, 15);
+  harness_.FailOver();
+  EXPECT_EQ(Copy(30, 0), 15);
+  rewind(0, 2);
+  harness_.FailOver();
+  EXPECT_EQ(Copy(30, 0), 3);
+}
+
+TEST_F(CopiedOffsetsTest, AGroupOfAPromotedTopicBelongsToThisCluster) {
+  for (const bool is_promoted : {false, true}) {
+    Link(1, is_promoted);
+    Copy(5, 0);
+    EXPECT_EQ(
+        std::get<v1::CopyOffsetsResponse>(harness_.ReplyTo(request_)->response).has_other_topics(),
+        is_promoted);
+  }
+}
+
 }  // namespace
 }  // namespace conclave::group

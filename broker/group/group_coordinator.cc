@@ -8,6 +8,7 @@
 #include "broker/group/deleted_topics.h"
 #include "broker/group/pending_offsets.h"
 #include "broker/group/rebalance.h"
+#include "broker/group/rewound_offsets.h"
 #include "common/base/types/uuid.h"
 
 namespace conclave::group {
@@ -144,7 +145,9 @@ void GroupCoordinator::TopicsChanged(const std::vector<TopicChange>& changes,
                                      const std::vector<TopicId>& purged, Now now) {
   std::set<std::string> changed;
   bool any_deleted = !purged.empty();
+  bool any_linked = false;
   for (const TopicChange& change : changes) {
+    any_linked |= change.topic && topics_.links().FindTopic(change.topic->id) != nullptr;
     const TopicInfo* before = topics_.Find(change.name);
     if (before == nullptr ? !change.topic : change.topic && *before == *change.topic) continue;
     any_deleted |= before != nullptr && (!change.topic || before->id != change.topic->id);
@@ -152,10 +155,12 @@ void GroupCoordinator::TopicsChanged(const std::vector<TopicChange>& changes,
     changed.insert(change.name);
   }
   purged_topics_.insert(purged.begin(), purged.end());
-  if (!IsServing() || (changed.empty() && !any_deleted)) return;
+  if (!IsServing() || (changed.empty() && !any_deleted && !any_linked)) return;
   std::vector<std::string> groups;
   for (const auto& [name, group] : speculative().groups()) groups.push_back(name);
   for (const std::string& group : groups) {
+    // A rewind raises a leader epoch, so its topic is among the changes.
+    if (any_linked) LowerRewoundOffsets(*this, members_, group, now);
     if (Subscribes(*speculative().Find(group), changed)) {
       RecordWriter writer = NewWriter(now);
       StartNewPartitionsAtZero(writer, group, topics_);
@@ -178,6 +183,7 @@ void GroupCoordinator::UpdateAllGroups(Now now) {
   for (const auto& [name, group] : speculative().groups()) groups.push_back(name);
   for (const std::string& group : groups) {
     restored_offsets_.Store(*this, members_, group, now);
+    LowerRewoundOffsets(*this, members_, group, now);
     FollowDeletedTopics(*this, members_, group, now);
     UpdateGroup(group, now);
     if (members_.classic() != nullptr) members_.classic()->MaybeConvertToClassic(group, now);

@@ -10,6 +10,7 @@
 #include "broker/group/partition_protos.h"
 #include "broker/group/pending_offsets.h"
 #include "broker/group/records.h"
+#include "broker/group/rewound_offsets.h"
 #include "broker/group/runtime_types.h"
 #include "broker/group/topic_view.h"
 #include "common/base/bytes/utf8.h"
@@ -103,8 +104,7 @@ void OffsetCommits::StoreOffsets(RequestId request, const v1::CommitOffsetsReque
     result.set_topic_id(partition.topic.ToBytes());
     StoredOffset stored{Offset(offset.offset()), LeaderEpoch(offset.leader_epoch()),
                         offset.metadata(), topic, now.wall};
-    if (const auto restored = runtime_.topics().FindRestoredEnd(partition))
-      stored.restore_epoch = restored->restore_epoch;
+    stored.restore_epoch = EpochOfLastTruncation(runtime_.topics(), partition);
     stored.moved_from_link = runtime_.topics().links().CopyingLinkOf(partition.topic);
     const Group* group = runtime_.speculative().Find(commit.group());
     if (transaction_number) {

@@ -21,7 +21,7 @@ std::vector<std::string> RestoredOffsets::Lower(GroupImage& groups, const TopicV
     std::string changes;
     for (const auto& [partition, stored] : group.offsets) {
       const std::optional<RestoredEnd> end = topics.FindRestoredEnd(partition);
-      if (!end || stored.restore_epoch == end->restore_epoch || stored.offset <= end->offset)
+      if (!end || stored.restore_epoch >= end->restore_epoch || stored.offset <= end->offset)
         continue;
       StoredOffset lowered = stored;
       lowered.offset = end->offset;
@@ -51,7 +51,7 @@ void RestoredOffsets::Store(GroupRuntime& runtime, const PresentMembers& members
     const auto stored = group->offsets.find(partition);
     const std::optional<RestoredEnd> end = runtime.topics().FindRestoredEnd(partition);
     if (stored != group->offsets.end() &&
-        (!end || stored->second.restore_epoch != end->restore_epoch))
+        (!end || stored->second.restore_epoch < end->restore_epoch))
       records.push_back(RecordOfOffset(name, partition, stored->second));
   }
   if (records.empty()) return;

@@ -53,6 +53,9 @@ Future<absl::StatusOr<v1::LinkRewind>> RespectCompaction(const LogPair& logs,
 v1::LinkedPartitionRecord WithRewind(const LogPair& logs, v1::LinkedPartitionRecord record,
                                      v1::LinkRewind rewind) {
   if (logs.target.CanRewind(Offset(rewind.offset()))) {
+    record.set_begin_offset(
+        std::max(logs.bounds.start.value(),
+                 rewind.offset() < logs.log.start.value() ? 0 : logs.log.start.value()));
     *record.mutable_rewind() = std::move(rewind);
     return record;
   }
@@ -87,6 +90,8 @@ Future<absl::StatusOr<v1::LinkedPartitionRecord>> PlanAlignment(const LogPair& l
   // Each tombstone that the log lacks was written after its last record.
   copying.set_complete_unix_ms(
       std::min(std::max<int64_t>(comparison.agreed_timestamp_ms(), 0), copying.complete_unix_ms()));
+  // A log cannot grow at its start, so the status and the promotion report what it lacks there.
+  copying.set_begin_offset(logs.common_start().value());
   if (!logs.log.open_transaction) co_return copying;
   CO_ASSIGN_OR_RETURN(rewind, co_await RewindWithMarkers(logs, *logs.log.open_transaction));
   CO_ASSIGN_OR_RETURN(rewind, co_await RespectCompaction(logs, rewind));

@@ -108,9 +108,10 @@ absl::StatusOr<BatchRange> CommittedBatches(const FetchedRecords& fetched, Offse
     if (!batch.ok() && position == 0) return batch.status();
     if (!batch.ok() || !*batch) return range;
     const BatchHeader header = (*batch)->header;
-    // The CRC does not cover the base offset. Kafka reads the high watermark before the records, so
+    // The CRC does not cover the base offset. Kafka reads the last stable offset before the
+    // records, so
     // the next fetch accepts a correct batch.
-    if (header.base_offset >= fetched.bounds.end) return range;
+    if (header.base_offset >= std::min(fetched.bounds.end, fetched.bounds.stable_end)) return range;
     position += (*batch)->bytes.size();
     for (; next_aborted != fetched.aborted.end() &&
            next_aborted->first <= header.last_offset().value();

@@ -22,6 +22,9 @@ struct CopyLog {
   Offset committed;
   Offset end;
   Offset tombstones_removed_below;
+  // The first offset on the disk, and the size of the log there.
+  Offset local_start;
+  uint64_t bytes = 0;
   // The first offset of the newest segment, which the leader has not compacted.
   Offset newest_segment;
   // The first offset of the oldest transaction without a marker. Only a topic that a link has taken

@@ -5,11 +5,15 @@
 #include "absl/strings/str_cat.h"
 #include "broker/link/copy/alignment.h"
 #include "broker/link/copy/committed_batches.h"
+#include "broker/link/copy/gap_limits.h"
 #include "broker/link/copy/record_comparison.h"
 #include "broker/link/source/fetch_queue.h"
+#include "broker/link/source/source_settings.h"
 #include "common/base/error/coroutine_macros.h"
 #include "common/base/error/error.h"
 #include "common/base/executor/task_host.h"
+#include "common/data/config/topic_config.h"
+#include "common/data/link/followed_settings.h"
 #include "common/data/record/batch_check.h"
 #include "common/data/record/batch_header.h"
 #include "glog/logging.h"
@@ -22,6 +26,23 @@ constexpr int64_t kRecordsToCheck = 32;
 constexpr Duration kShortSourcePatience = Duration::Seconds(15);
 // With a shorter time, a small `delete.retention.ms` would stop the copy at each election.
 constexpr Duration kMinTombstoneRetention = Duration::Seconds(60);
+
+// The source may have begun to compact while the link was not following it. The checks for
+// differences and for missed tombstones must not use the old settings.
+Future<absl::Status> CheckCompactionSettings(const LogPair& logs) {
+  const std::string& topic = logs.leader.topic;
+  if (logs.log.start == logs.log.end) co_return absl::OkStatus();
+  CO_ASSIGN_OR_RETURN(const auto settings, co_await ReadSettings(logs.source, logs.leader.endpoint,
+                                                                 SettingsOwner::kTopic, {topic}));
+  CO_RETURN_IF_ERROR(settings.at(topic).status());
+  CO_ASSIGN_OR_RETURN(const FollowedSettings followed, FollowSettings(settings.at(topic)->values));
+  const auto compaction = ResolveTopicConfig(followed.values, 1).compaction;
+  if (!compaction || (logs.log.tombstone_retention &&
+                      *logs.log.tombstone_retention <= compaction->delete_retention))
+    co_return absl::OkStatus();
+  co_return MakeError(v1::NOT_READY,
+                      "the link has not copied the source's new settings for compaction yet");
+}
 
 }  // namespace
 
@@ -59,8 +80,13 @@ Future<absl::Status> PartitionCopy::Attempt() {
   if (IsIdle() || target_.record().version() != record.version()) co_return absl::OkStatus();
   std::shared_ptr<const void> turn = co_await source->AwaitTurnToCompare();
   if (record.state() == v1::COPY_STATE_COPYING) {
+    const std::optional<MonotonicTime> complete_at = progress_.complete_at();
+    if (!complete_at || Now() - *complete_at > kMinTombstoneRetention)
+      CO_RETURN_IF_ERROR(co_await CheckCompactionSettings(logs));
     CO_RETURN_IF_ERROR(co_await CheckSource(logs));
     turn.reset();
+    CO_ASSIGN_OR_RETURN(const bool is_distant, co_await ApproachSourceStart(logs));
+    if (is_distant) co_return absl::OkStatus();
     co_return co_await Follow(*source, logs);
   }
   // Another replica may still have records that the comparison would not see.
@@ -160,6 +186,7 @@ Future<absl::StatusOr<size_t>> PartitionCopy::Append(const FetchedRecords& fetch
   // The source may start within a batch. The gap before that batch ends at an offset that is not
   // known until the batch arrives.
   if (range.end == log.end || (range.end == from && from < fetched.bounds.end)) co_return 0;
+  CO_RETURN_IF_ERROR(CheckGapSize(log, fetched.bounds.start, range.end));
   auto batches = BatchesToAppend(range, log.end, fetched.bounds.start, target_.record().rewind());
   if (ErrorCodeOf(batches.status()) == v1::LOG_TRUNCATED)
     co_return StopAsDiverged(std::string(batches.status().message()));

@@ -34,7 +34,11 @@ std::string WhyNotComplete(const SourceEnd& before, const SourceEnd& after,
     return "its leader has not compared its log with the source yet";
   if (copy->copied_end() != after.bounds->end.value())
     return absl::StrCat("the copy ends at offset ", copy->copied_end(),
-                        ", and the source at offset ", after.bounds->end.value());
+                        ", and the source at offset ", after.bounds->end.value(),
+                        copy->bytes_per_second() == 0
+                            ? ". If the copy does not grow, compaction may have removed the last "
+                              "records at the source; write one more record there"
+                            : "");
   return copy->is_replicated() ? "" : "too few replicas in this cluster have all records";
 }
 
@@ -75,6 +79,26 @@ void Obstacles::CheckTopic(const std::string& name, const LinkedTopic& topic,
             ? "the copy has stopped: " + links.CopyOf(id).problem()
             : WhyNotComplete(before[i], after[i], copies.contains(id) ? &copies.at(id) : nullptr);
     if (!why.empty()) return obstacles.push_back(absl::StrCat(name, "-", i, ": ", why));
+    const std::string missing =
+        DescribeMissingStart(name, links.CopyOf(id), after[i].bounds->start.value());
+    if (!missing.empty()) warnings.push_back(missing);
+  }
+}
+
+void Obstacles::CheckGroupStart(const std::string& name, const CopiedGroup& group,
+                                const LinkedTopics& topics, const SourceEnds& ends,
+                                const LinkState& links) {
+  for (const auto& [key, position] : group.positions) {
+    const std::vector<SourceEnd>& partitions = ends.at(key.first);
+    const auto index = static_cast<size_t>(key.second);
+    if (position.has_moved || index >= partitions.size() || !partitions[index].bounds.ok())
+      continue;
+    const std::string missing = DescribeMissingStart(
+        key.first, links.CopyOf({topics.at(key.first).id, PartitionIndex(key.second)}),
+        std::max(position.at_source, partitions[index].bounds->start.value()));
+    if (!missing.empty())
+      return obstacles.push_back(
+          absl::StrCat("group ", SourceText(name), " would skip records: ", missing));
   }
 }
 

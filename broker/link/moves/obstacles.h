@@ -23,6 +23,9 @@ struct Obstacles {
   // Adds at most one obstacle for a group. It may be missing from both observations.
   void CheckGroup(const std::string& name, const CopiedGroups& before, const CopiedGroups& after,
                   const SourceEnds& ends);
+  // Adds an obstacle if the group has not read records of the source that precede the copy.
+  void CheckGroupStart(const std::string& name, const CopiedGroup& group,
+                       const LinkedTopics& topics, const SourceEnds& ends, const LinkState& links);
 
   // Sets the fields `obstacles` and `warnings`, with at most 100 texts each.
   template <class Response>

@@ -60,8 +60,7 @@ Future<absl::StatusOr<v1::MoveLinkGroupsResponse>> Promotion::MoveGroups(
                         "the link has promoted all its topics, and copies no offsets any more. "
                         "Start the consumers in this cluster");
   if (co_await ObserveTwice()) {
-    for (const std::string& group : request.groups())
-      found_.CheckGroup(group, before_.groups, after_.groups, after_.ends);
+    for (const std::string& group : request.groups()) CheckGroup(group);
     // The link does not change the ACLs of a group after it has moved.
     const auto acls = co_await SyncAcls(Ends(), after_.groups);
     if (!acls.ok()) found_.obstacles.emplace_back(acls.status().message());
@@ -70,6 +69,13 @@ Future<absl::StatusOr<v1::MoveLinkGroupsResponse>> Promotion::MoveGroups(
   v1::MoveLinkGroupsResponse response;
   found_.AddTo(response);
   co_return response;
+}
+
+void Promotion::CheckGroup(const std::string& name) {
+  found_.CheckGroup(name, before_.groups, after_.groups, after_.ends);
+  if (after_.groups.contains(name))
+    found_.CheckGroupStart(name, after_.groups.at(name), topics_, after_.ends,
+                           local_.image().links());
 }
 
 Future<absl::Status> Promotion::Observe(Observation& observation) {
@@ -107,8 +113,7 @@ Future<bool> Promotion::FindObstacles(const v1::PromoteLinkRequest& request) {
     for (const auto& [name, group] : each->groups) groups.insert(name);
   }
   for (const std::string& name : request.ignored_groups()) groups.erase(name);
-  for (const std::string& name : groups)
-    found_.CheckGroup(name, before_.groups, after_.groups, after_.ends);
+  for (const std::string& name : groups) CheckGroup(name);
   for (const auto& [name, topic] : topics_)
     found_.CheckTopic(name, topic, before_.ends.at(name), after_.ends.at(name), copies_,
                       local_.image().links());

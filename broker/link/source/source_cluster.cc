@@ -1,6 +1,7 @@
 #include "broker/link/source/source_cluster.h"
 
 #include <algorithm>
+#include <deque>
 
 #include "absl/strings/str_cat.h"
 #include "common/base/error/coroutine_macros.h"
@@ -119,11 +120,18 @@ void SourceCluster::RefreshIfOld() {
 Future<absl::Status> SourceCluster::RefreshFromAll() {
   CO_RETURN_IF_ERROR(co_await Refresh());
   SourceMetadata merged = *metadata_;
-  std::vector<Future<absl::StatusOr<SourceMetadata>>> views;
-  for (const auto& [id, endpoint] : merged.brokers) views.push_back(Ask(endpoint));
-  for (auto& view : views) {
-    CO_ASSIGN_OR_RETURN(const SourceMetadata other, co_await view);
+  // Each answer can be large, so only a few are in memory at once.
+  constexpr size_t kViewsAtOnce = 4;
+  std::deque<Future<absl::StatusOr<SourceMetadata>>> views;
+  for (auto brokers = merged.brokers; !brokers.empty() || !views.empty(); views.pop_front()) {
+    while (!brokers.empty() && views.size() < kViewsAtOnce)
+      views.push_back(Ask(brokers.extract(brokers.begin()).mapped()));
+    CO_ASSIGN_OR_RETURN(const SourceMetadata other, co_await views.front());
     merged.Merge(other);
+    if (merged.brokers.size() > 2 * other.brokers.size() + 10 ||
+        merged.topics.size() > other.topics.size() + 1000)
+      co_return MakeError(v1::NOT_READY,
+                          "the brokers of the source report very different metadata");
   }
   metadata_ = std::make_shared<SourceMetadata>(std::move(merged));
   co_return absl::OkStatus();

@@ -102,14 +102,15 @@ Future<std::vector<std::string>> DescribeWriters(SourceCluster& source, SourceLe
   if (producers.empty()) co_return writers;
   kafka::ListTransactionsRequest list;
   for (const auto& producer : producers) list.producer_id_filters.push_back(producer.producer_id);
-  std::vector<Future<absl::StatusOr<kafka::ListTransactionsResponse>>> calls;
-  for (const auto& [id, endpoint] : source.metadata()->brokers)
-    calls.push_back(source.Call(endpoint, list, 0, 0));
   std::map<int64_t, std::string> names;
-  for (auto& call : calls) {
-    const auto listed = (co_await call).value_or(kafka::ListTransactionsResponse());
-    for (const auto& each : listed.transaction_states)
-      names[each.producer_id] = " with the transactional id " + SourceText(each.transactional_id);
+  const std::shared_ptr<const SourceMetadata> metadata = source.metadata();
+  for (const auto& broker : metadata->brokers) {
+    const auto listed = co_await source.Call(broker.second, list, 0, 0);
+    if (!listed.ok()) break;
+    for (const auto& each : listed->transaction_states) {
+      if (std::ranges::count(list.producer_id_filters, each.producer_id) > 0)
+        names[each.producer_id] = " with the transactional id " + SourceText(each.transactional_id);
+    }
   }
   for (const auto& producer : producers) {
     writers.push_back(absl::StrCat("producer ", producer.producer_id, names[producer.producer_id]));

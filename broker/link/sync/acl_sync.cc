@@ -8,9 +8,11 @@
 #include "broker/link/source/source_metadata.h"
 #include "broker/link/source/source_settings.h"
 #include "broker/link/sync/acl_plan.h"
+#include "broker/link/sync/acl_scope.h"
 #include "common/base/error/coroutine_macros.h"
 #include "common/data/link/linked_topics.h"
 #include "common/data/metadata/acl.h"
+#include "common/data/metadata/acl_set.h"
 #include "common/data/metadata/image.h"
 #include "conclave/v1/link_records.pb.h"
 #include "conclave/v1/link_updates.pb.h"
@@ -19,24 +21,15 @@
 namespace conclave::link {
 namespace {
 
-std::set<AclResource> LinkedResources(const LinkEnds& ends, const CopiedGroups& groups,
-                                      std::vector<std::string>& omissions) {
-  std::set<AclResource> resources;
-  for (const auto& [name, topic] : CopiedTopicsOf(ends.local.image(), ends.link.id())) {
-    if (ends.source.metadata()->GetTopic(name, topic.record.source_topic_id()).ok())
-      resources.emplace(v1::RESOURCE_TYPE_TOPIC, name);
+// Removes the protected groups from the plan, and reports those that would have got an ACL.
+void SpareProtectedGroups(const AclScope& scope, const AclSet& present, AclPlan& plan) {
+  for (const auto& [name, why] : scope.protected_groups) {
+    const auto wanted = plan.wanted.extract({v1::RESOURCE_TYPE_GROUP, name});
+    if (wanted && !std::ranges::all_of(wanted.mapped().ToList(),
+                                       [&](const auto& acl) { return present.Contains(acl); }))
+      plan.omissions.insert(
+          absl::StrCat("the ACLs of group ", SourceText(name), " are not copied, because ", why));
   }
-  for (const auto& [name, group] : groups) {
-    if (!group.error.ok() || group.HasMoved()) continue;
-    if (group.has_other_topics) {
-      omissions.push_back(absl::StrCat(
-          "the ACLs of group ", SourceText(name),
-          " are not copied, because the group also reads topics here that are not linked"));
-    } else {
-      resources.emplace(v1::RESOURCE_TYPE_GROUP, name);
-    }
-  }
-  return resources;
 }
 
 std::vector<v1::UpdateLinkRequest> AclRequests(const MetadataImage& image, uint64_t link,
@@ -80,9 +73,10 @@ Future<absl::StatusOr<std::vector<std::string>>> SyncAcls(const LinkEnds& ends,
   CO_ASSIGN_OR_RETURN(const auto acls, co_await ReadAcls(ends.source));
   if (!acls || (acls->empty() && ends.local.image().security().acls->size() == 0))
     co_return omissions;
-  CO_ASSIGN_OR_RETURN(const AclPlan plan,
-                      AclPlan::Make(*acls, LinkedResources(ends, groups, omissions),
-                                    choice == v1::LINK_ACLS_WILDCARDS));
+  const AclScope scope = co_await AclScope::Find(ends, groups);
+  CO_ASSIGN_OR_RETURN(AclPlan plan,
+                      AclPlan::Make(*acls, scope.resources, choice == v1::LINK_ACLS_WILDCARDS));
+  SpareProtectedGroups(scope, *ends.local.image().security().acls, plan);
   omissions.insert(omissions.end(), plan.omissions.begin(), plan.omissions.end());
   for (const v1::Acl& acl : plan.wildcards.ToList()) {
     // The link's own permissions at the source are of no use here.

@@ -12,8 +12,8 @@
 
 namespace conclave::link {
 
-// Copies the ACLs of the linked topics, and of those `groups` that have not moved and that read
-// only linked topics here. Returns texts for operators that name the ACLs which it has left out.
+// Copies the ACLs in the AclScope of the link. Returns texts for operators that name the ACLs which
+// it has left out.
 Future<absl::StatusOr<std::vector<std::string>>> SyncAcls(const LinkEnds& ends,
                                                           const CopiedGroups& groups);
 

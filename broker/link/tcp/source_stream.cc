@@ -4,6 +4,7 @@
 #include <netinet/tcp.h>
 #include <sys/socket.h>
 
+#include <atomic>
 #include <cerrno>
 #include <cstring>
 #include <utility>
@@ -18,6 +19,10 @@ constexpr Duration kAttemptTimeout = Duration::Seconds(2);
 constexpr uint64_t kBytesPerTurn = 1 << 20;
 // A source can make TLS queue answers without reading them. SendQueue leaves much less than this.
 constexpr size_t kMaxUnsentTlsBytes = 4 << 20;
+
+// Limits the incomplete frames of all streams, because a source decides how many brokers it has.
+constexpr uint64_t kMaxIncompleteBytes = uint64_t{2} << 30;
+std::atomic<uint64_t> incomplete_bytes = 0;
 
 // Recognizes other protocols by their first four bytes. Returns nullptr if it may be Kafka's.
 const char* ExplainFirstLength(uint32_t length) {
@@ -137,9 +142,13 @@ void SourceStream::Read() {
       const char* const problem = has_received_frame_ ? nullptr : ExplainFirstLength(*length);
       if (problem != nullptr) return Close(problem);
       if (*length > kMaxFrameBytes) return Close("its response is larger than 64 MiB");
+      frame_bytes_ = *length;
+      if ((incomplete_bytes += frame_bytes_) > kMaxIncompleteBytes)
+        return Close("the incomplete responses of all sources have more than 2 GiB");
       received_.Begin();
     }
     if (std::optional<Buffer> frame = received_.Take()) {
+      incomplete_bytes -= std::exchange(frame_bytes_, 0);
       has_received_frame_ = true;
       handler_.OnMessage(*std::move(frame));
       if (alive.expired()) return;
@@ -199,6 +208,7 @@ void SourceStream::Close(const std::string& reason) {
 }
 
 void SourceStream::CloseSocket() {
+  incomplete_bytes -= std::exchange(frame_bytes_, 0);
   if (const auto timer = std::exchange(attempt_timer_, std::nullopt)) executor_.Cancel(*timer);
   poller_.Remove(poller_id_);
   is_connected_ = false;

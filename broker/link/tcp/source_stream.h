@@ -74,6 +74,8 @@ class SourceStream : public Stream, private SocketPoller::Watcher {
   FrameAssembler received_;
   SendQueue unsent_;
   uint64_t received_bytes_ = 0;
+  // The length of the incomplete frame.
+  uint64_t frame_bytes_ = 0;
   bool is_connected_ = false;
   bool has_received_frame_ = false;
   bool wants_frames_ = true;

@@ -47,6 +47,8 @@ absl::StatusOr<link::CopyLog> LinkedReplica::Describe() const {
   log.start = replica->reader().start();
   log.committed = replica->high_watermark();
   log.end = replica->reader().end();
+  log.local_start = replica->reader().local_start();
+  log.bytes = replica->log().size_bytes();
   log.newest_segment = replica->log().newest_segment();
   log.tombstones_removed_below = replica->tombstones_removed_below();
   if (const Offset stable = replica->log().transactions().LastStableOffset(log.end);

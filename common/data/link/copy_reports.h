@@ -3,11 +3,14 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <string>
 
+#include "absl/strings/str_cat.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/strong_int.h"
 #include "common/data/metadata/image.h"
 #include "common/data/metadata/partition.h"
+#include "conclave/v1/link_records.pb.h"
 #include "conclave/v1/link_reports.pb.h"
 
 namespace conclave {
@@ -19,6 +22,16 @@ inline constexpr int64_t kLinkFailingMs = 15'000;
 inline int64_t LagOf(const v1::CopyReport& report) {
   return std::max<int64_t>(
       report.source_end() - std::max(report.copied_end(), report.source_start()), 0);
+}
+
+// Describes the offsets from `needed` on that precede the copy; empty if there are none. A topic
+// that a link has taken over may have deleted more records than its source.
+inline std::string DescribeMissingStart(const std::string& topic,
+                                        const v1::LinkedPartitionRecord& copy, int64_t needed) {
+  if (needed < 0 || needed >= copy.begin_offset()) return "";
+  return absl::StrCat(
+      topic, "-", copy.partition(), " lacks the offsets ", needed, " to ", copy.begin_offset() - 1,
+      ", which were deleted here before the link began. To get them, delete the topic here");
 }
 
 inline bool IsFromPresentLeader(const MetadataImage& image, const v1::CopyReport& report) {

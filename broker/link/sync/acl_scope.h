@@ -1,0 +1,30 @@
+#ifndef CONCLAVE_BROKER_LINK_SYNC_ACL_SCOPE_H_
+#define CONCLAVE_BROKER_LINK_SYNC_ACL_SCOPE_H_
+
+#include <map>
+#include <set>
+#include <string>
+
+#include "broker/link/sync/acl_plan.h"
+#include "broker/link/sync/local_cluster.h"
+#include "broker/link/sync/offset_sync.h"
+#include "common/base/executor/future.h"
+#include "common/base/types/strong_int.h"
+
+namespace conclave::link {
+
+// The topics and groups for which a link looks at the ACLs of its source.
+struct AclScope {
+  // `groups` are those that have offsets in linked topics at the source. The result also has the
+  // groups that only have copied ACLs, so that the source can still revoke those.
+  static Future<AclScope> Find(const LinkEnds& ends, const CopiedGroups& groups);
+
+  std::set<AclResource> resources;
+  // The link must not change the ACLs of these groups, because they belong to this cluster. A
+  // source can claim any name by committing an offset. The value is the reason, for operators.
+  std::map<std::string, const char*> protected_groups;
+};
+
+}  // namespace conclave::link
+
+#endif  // CONCLAVE_BROKER_LINK_SYNC_ACL_SCOPE_H_
