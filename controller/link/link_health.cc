@@ -65,11 +65,11 @@ void AddLateWriteFindings(v1::LinkStatus& status) {
                               "still writes to the source."
                             : "A producer has written to the source after the promotion.";
     if (!late.writers().empty())
-      absl::StrAppend(&cause, " The source names ", absl::StrJoin(late.writers(), "; "), ".");
+      absl::StrAppend(&cause, " There, ", absl::StrJoin(late.writers(), "; "), ".");
     v1::HealthFinding& finding =
         AddLinkFinding(status, v1::HEALTH_PROBLEM_LINK_SOURCE_WRITTEN,
-                       absl::StrCat("has promoted topic ", late.topic(), ", but the source has ",
-                                    late.offsets(), " further offsets."),
+                       absl::StrCat("has promoted topic ", late.topic(),
+                                    ", but the source has records that were not copied."),
                        cause,
                        "Stop all producers at the source, and send the missing records here. Then "
                        "end this report with " +

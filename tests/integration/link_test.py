@@ -78,6 +78,7 @@ class PlainLinkTest(LinkCase):
         self.assertEqual(self.new.json("link", "verify", "orders")["equal_records"], 26)
         write(self.old, "orders", 1, "late")
         wait_until(lambda: "orders" in self.new.cli("cluster", "health").stdout, "health reports the late write")
+        self.assertRegex(self.new.cli("link", "verify", "orders").stdout, r"orders-\d has the offsets (\d+) to \1, the last from producer")
         self.new.must("link", "delete", "orders")
 
     def test_an_overtaken_copy_stops_until_its_repair(self):

@@ -125,10 +125,15 @@ void Obstacles::CheckGroup(const std::string& name, const CopiedGroups& before,
               ? ", because the group has members in this cluster; stop them for a moment"
               : "; see 'conclave link status'"));
     }
-    if (std::exchange(has_warned, true)) continue;
-    warnings.push_back(absl::StrCat(
-        named, "it has already committed offsets in this cluster, and keeps them. In ", where,
-        " it continues at ", position.here.value_or(0), ", and the source has ", wanted));
+    if (position.here > wanted && !group.has_members_here && !std::exchange(has_warned, true))
+      warnings.push_back(
+          named +
+          "it continues at the offsets that it has committed in this cluster. That is right if it "
+          "has moved. After a mere trial, set them with 'conclave offsets set'");
+    if (position.here > wanted || std::exchange(has_warned, true)) continue;
+    warnings.push_back(absl::StrCat(named, "it has moved, but has read further at the source. In ",
+                                    where, " it reads the offsets ", position.here.value_or(0),
+                                    " to ", wanted - 1, " again"));
   }
 }
 
@@ -158,7 +163,8 @@ std::string DescribePossibleLoss(const std::string& name, const LinkedTopic& top
                                          " offsets that the source has reported, and may lack ");
   if (unknown == 0) return absl::StrCat(known, "the records of the last ", lag_ms / 1000 + 1, " s");
   return absl::StrCat(known, "any number of records in ", unknown,
-                      " partitions whose present leaders have never caught up");
+                      " partitions whose present leaders have never caught up. If such a partition "
+                      "is being repaired or taken over, it may also lose its last transactions");
 }
 
 }  // namespace conclave::link

@@ -144,10 +144,10 @@ Future<bool> Promotion::NameOpenTransactions() {
       return end.bounds.ok() && end.bounds->stable_end < end.bounds->end;
     });
     if (open == topic.second.end() || remaining-- <= 0) continue;
-    for (const std::string& writer :
-         co_await DescribeWriters(**source_, *open->leader, /*only_open=*/true))
-      found_.obstacles.push_back(absl::StrCat(writer, " has an open transaction in topic ",
-                                              topic.first, " at the source"));
+    for (const int64_t producer : co_await FindOpenProducers(**source_, *open->leader))
+      found_.obstacles.push_back(absl::StrCat(co_await DescribeProducer(**source_, producer),
+                                              " has an open transaction in topic ", topic.first,
+                                              " at the source"));
   }
   co_return true;
 }

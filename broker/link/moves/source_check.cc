@@ -258,9 +258,10 @@ Future<absl::Status> SourceCheck::AddAcls() {
 }
 
 Future<absl::Status> SourceCheck::AddUsers() {
+  // An empty list means all users. Kafka does not answer if it refuses a request with a null list.
   CO_ASSIGN_OR_RETURN(
       const auto response,
-      co_await source_.Call("", kafka::DescribeUserScramCredentialsRequest{std::nullopt}, 0, 0));
+      co_await source_.Call("", kafka::DescribeUserScramCredentialsRequest(), 0, 0));
   CO_RETURN_IF_ERROR(SourceError(response.error_code, "list the users", "Describe on the cluster"));
   for (const auto& result : response.results) {
     const bool is_missing = !image_.security().users->users().contains(result.user) &&

@@ -84,43 +84,35 @@ Future<std::vector<absl::StatusOr<SourceBounds>>> ReadBounds(
   co_return results;
 }
 
-Future<std::vector<std::string>> DescribeWriters(SourceCluster& source, SourceLeader leader,
-                                                 bool only_open) {
+Future<std::vector<int64_t>> FindOpenProducers(SourceCluster& source, SourceLeader leader) {
   kafka::DescribeProducersRequest request;
   request.topics.push_back({leader.topic, {leader.partition}});
   const auto response = co_await source.Call(leader.endpoint, std::move(request), 0, 0);
-  std::vector<std::string> writers;
+  std::vector<int64_t> open;
   if (!response.ok() || response->topics.empty() || response->topics[0].partitions.empty())
-    co_return writers;
-  auto producers = response->topics[0].partitions[0].active_producers;
-  std::erase_if(producers, [&](const auto& each) {
-    return (only_open ? each.current_txn_start_offset : each.last_timestamp) < 0;
-  });
-  std::ranges::sort(producers, std::greater(),
-                    [](const auto& each) { return each.last_timestamp; });
-  producers.resize(std::min<size_t>(producers.size(), 3));
-  if (producers.empty()) co_return writers;
-  kafka::ListTransactionsRequest list;
-  for (const auto& producer : producers) list.producer_id_filters.push_back(producer.producer_id);
-  std::map<int64_t, std::string> names;
+    co_return open;
+  for (const auto& producer : response->topics[0].partitions[0].active_producers) {
+    if (producer.current_txn_start_offset >= 0 && open.size() < 3)
+      open.push_back(producer.producer_id);
+  }
+  co_return open;
+}
+
+Future<std::string> DescribeProducer(SourceCluster& source, int64_t producer) {
+  if (producer < 0) co_return "a producer without idempotence";
+  kafka::ListTransactionsRequest request;
+  request.producer_id_filters = {producer};
   const std::shared_ptr<const SourceMetadata> metadata = source.metadata();
   for (const auto& broker : metadata->brokers) {
-    const auto listed = co_await source.Call(broker.second, list, 0, 0);
+    const auto listed = co_await source.Call(broker.second, request, 0, 0);
     if (!listed.ok()) break;
     for (const auto& each : listed->transaction_states) {
-      if (std::ranges::count(list.producer_id_filters, each.producer_id) > 0)
-        names[each.producer_id] = " with the transactional id " + SourceText(each.transactional_id);
+      if (each.producer_id == producer)
+        co_return absl::StrCat("producer ", producer, " with the transactional id ",
+                               SourceText(each.transactional_id));
     }
   }
-  for (const auto& producer : producers) {
-    writers.push_back(absl::StrCat("producer ", producer.producer_id, names[producer.producer_id]));
-    const int64_t age_ms = source.executor().clock().WallNow().unix_millis() -
-                           std::max<int64_t>(producer.last_timestamp, 0);
-    if (!only_open)
-      absl::StrAppend(&writers.back(), ", whose last record is ",
-                      std::max<int64_t>(age_ms, 0) / 1000, " s old");
-  }
-  co_return writers;
+  co_return absl::StrCat("producer ", producer);
 }
 
 }  // namespace conclave::link

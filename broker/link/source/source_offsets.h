@@ -29,10 +29,12 @@ struct SourceBounds {
 Future<std::vector<absl::StatusOr<SourceBounds>>> ReadBounds(
     SourceCluster& source, std::vector<absl::StatusOr<SourceLeader>> leaders);
 
-// Describes up to three producers of a partition to an operator: those with an open transaction,
-// or those that have written last. The result is empty if the source does not name them.
-Future<std::vector<std::string>> DescribeWriters(SourceCluster& source, SourceLeader leader,
-                                                 bool only_open);
+// Returns up to three producers that have an open transaction in the partition, as far as the
+// source reports them.
+Future<std::vector<int64_t>> FindOpenProducers(SourceCluster& source, SourceLeader leader);
+
+// Returns a text such as "producer 7", with the transactional id if the source reports one.
+Future<std::string> DescribeProducer(SourceCluster& source, int64_t producer);
 
 }  // namespace conclave::link
 

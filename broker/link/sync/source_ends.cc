@@ -3,11 +3,47 @@
 #include <algorithm>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
+#include "broker/link/source/source_fetch.h"
+#include "common/base/types/ids.h"
+#include "common/data/record/batch_header.h"
 #include "conclave/v1/link_records.pb.h"
 
 namespace conclave::link {
+namespace {
+
+int64_t CountLate(const v1::LinkedTopicRecord& topic, const SourceEnd& end) {
+  if (!end.bounds.ok()) return 0;
+  const int32_t partition = end.leader->partition;
+  const int64_t promoted =
+      partition < topic.promoted_ends_size() ? topic.promoted_ends(partition) : 0;
+  return promoted < 0 ? 0 : std::max<int64_t>(end.bounds->end.value() - promoted, 0);
+}
+
+// Names the late offsets of each partition, and for the first partition also the producer.
+Future<bool> AddLateWriters(SourceCluster& source, const v1::LinkedTopicRecord& topic,
+                            const std::vector<SourceEnd>& partitions, v1::LateWrites& late) {
+  constexpr int kMaxLatePartitions = 1000;
+  for (const SourceEnd& end : partitions) {
+    const int64_t count = CountLate(topic, end);
+    if (count == 0 || late.writers_size() == kMaxLatePartitions) continue;
+    const Offset last = end.bounds->end - 1;
+    late.add_writers(absl::StrCat(late.topic(), "-", end.leader->partition, " has the offsets ",
+                                  last.value() - count + 1, " to ", last.value()));
+    if (late.writers_size() > 1) continue;
+    const auto fetched = co_await FetchOnce(source, {*end.leader, last, 1});
+    const auto header = fetched.ok() ? ParseBatchHeader(fetched->batches, 0) : std::nullopt;
+    if (header)
+      *late.mutable_writers(0) +=
+          ", the last from " + co_await DescribeProducer(source, header->producer_id.value());
+  }
+  co_return true;
+}
+
+}  // namespace
 
 Future<SourceEnds> ReadSourceEnds(SourceCluster& source, const LinkedTopics& topics) {
   const std::shared_ptr<const SourceMetadata> metadata = source.metadata();
@@ -43,26 +79,15 @@ Future<std::vector<v1::LateWrites>> FindLateWrites(SourceCluster& source, Linked
     v1::LateWrites late;
     late.set_topic(topic->first);
     late.set_was_forced(record.was_forced());
-    const SourceLeader* written = nullptr;
-    for (const SourceEnd& end : topic->second) {
-      if (!end.bounds.ok()) continue;
-      const int64_t promoted = end.leader->partition < record.promoted_ends_size()
-                                   ? record.promoted_ends(end.leader->partition)
-                                   : 0;
-      if (promoted < 0 || end.bounds->end.value() <= promoted) continue;
-      late.set_offsets(late.offsets() + end.bounds->end.value() - promoted);
-      written = &*end.leader;
-    }
+    for (const SourceEnd& end : topic->second)
+      late.set_offsets(late.offsets() + CountLate(record, end));
     const auto known = std::ranges::find(previous, topic->first, &v1::LateWrites::topic);
-    if (written != nullptr) {
-      for (const std::string& writer :
-           co_await DescribeWriters(source, *written, /*only_open=*/false))
-        late.add_writers(writer);
-      found.push_back(std::move(late));
-    } else if (known != previous.end() && std::ranges::any_of(topic->second, [](const auto& end) {
-                 return !end.bounds.ok();
-               })) {
+    // A source that fails or deletes the topic does not end the report.
+    if (known != previous.end() && known->offsets() >= late.offsets()) {
       found.push_back(*known);
+    } else if (late.offsets() > 0) {
+      co_await AddLateWriters(source, record, topic->second, late);
+      found.push_back(std::move(late));
     }
   }
   co_return found;

@@ -37,9 +37,7 @@ Future<SourceAccess::Opened> LinkRequests::Connect(v1::LinkRecord& link,
   CO_ASSIGN_OR_RETURN(auto cluster, access_.OpenWith(link, source.login(), executor_));
   const absl::Status refreshed = co_await cluster->Refresh();
   // The client must not take an error of the source for one of this cluster.
-  if (!refreshed.ok())
-    co_return MakeError(v1::INVALID_CONFIG,
-                        absl::StrCat("the broker cannot use the source: ", refreshed.message()));
+  if (!refreshed.ok()) co_return MakeError(v1::INVALID_CONFIG, std::string(refreshed.message()));
   co_return std::move(cluster);
 }
 

@@ -91,7 +91,8 @@ absl::StatusOr<int> PromoteLink(const LinkContext& context) {
   std::string text = "Promoted " + CountText(response.topics_size(), "topic");
   if (response.groups() > 0)
     text += ", with the offsets of " + CountText(response.groups(), "group");
-  text += ". Start the applications with the address of this cluster.\n";
+  text += request.topics().empty() ? ". Start the applications with the address of this cluster.\n"
+                                   : ". Producers of these topics can now use this cluster.\n";
   if (!request.force()) text += ListText("\nWarnings:", response.warnings());
   return context.Print(LinkJson(response), text);
 }

@@ -129,7 +129,8 @@ void AddWatchingCommands(LinkCommandGroup& commands, LinkOptions& options) {
 
 void AddCutOverCommands(LinkCommandGroup& commands, LinkOptions& options) {
   constexpr char kWaiting[] =
-      "The command prints what is in the way, and waits until --timeout (default: 10 minutes).";
+      "The command prints what is in the way, and waits for 10 minutes, or as long as you say with "
+      "--timeout 30s.";
   Command& move = commands.AddWithName(
       "move-group", MoveLinkGroups,
       "Wait until groups have stopped at the source, and copy their final offsets");

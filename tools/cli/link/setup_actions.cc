@@ -11,6 +11,7 @@
 #include "tools/cli/link/link_actions.h"
 #include "tools/cli/link/link_output.h"
 #include "tools/cli/link/login/login_file.h"
+#include "tools/cli/link/status_text.h"
 
 namespace conclave::tools {
 namespace {
@@ -177,6 +178,7 @@ absl::StatusOr<int> DeleteLink(const LinkContext& context) {
   for (const v1::LinkedTopicStatus& topic : topics) {
     if (topic.state() != v1::LinkedTopicStatus::PROMOTED) copies.push_back(topic.name());
   }
+  ASSIGN_OR_RETURN(const v1::LinkStatus link, context.GetLink());
   v1::DeleteLinkRequest request;
   request.set_name(context.options.name);
   request.set_allow_loss(!copies.empty());
@@ -187,8 +189,9 @@ absl::StatusOr<int> DeleteLink(const LinkContext& context) {
     return kRefused;
   }
   RETURN_IF_ERROR(context.session.Call(&client::LinkAdmin::Delete, request).status());
-  return context.Print({{"name", request.name()}},
-                       "The link " + request.name() + " is deleted. Its topics and ACLs stay.\n");
+  return context.Print({{"name", request.name()}}, "The link " + request.name() +
+                                                       " is deleted. Its topics and ACLs stay.\n" +
+                                                       LateWritesText(link));
 }
 
 }  // namespace conclave::tools

@@ -5,6 +5,7 @@
 #include <optional>
 #include <thread>
 
+#include "common/base/bytes/printable.h"
 #include "common/base/clock/system_clock.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
@@ -29,8 +30,9 @@ std::optional<absl::Status> EndOfWait(const v1::GetLinksResponse& response, bool
   const absl::StatusOr<bool> has_caught_up = HaveCaughtUp(response);
   if (has_caught_up.value_or(true)) return has_caught_up.status();
   if (!is_late) return std::nullopt;
-  return MakeError(v1::REQUEST_TIMED_OUT,
-                   "the time limit has passed before the copy has caught up");
+  return MakeError(
+      v1::REQUEST_TIMED_OUT,
+      "the time limit has passed before the records, the offsets and the ACLs were copied");
 }
 
 }  // namespace
@@ -56,7 +58,11 @@ absl::StatusOr<int> ShowLinks(const LinkContext& context) {
       PrintLinks(context, response);
     } else {
       const v1::LinkProgress total = TotalProgress(response);
-      progress->Show(CopyBar(total), CopySummary(total), clock.Now());
+      std::string problem;
+      for (const v1::LinkStatus& link : response.links()) {
+        if (!link.findings().empty()) problem = "; " + Printable(link.findings(0).cause());
+      }
+      progress->Show(CopyBar(total), CopySummary(total) + problem, clock.Now());
     }
     if (end) return Report(*end);
     std::this_thread::sleep_for(std::chrono::milliseconds(options.watches ? 1000 : 500));

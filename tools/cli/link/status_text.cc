@@ -230,4 +230,11 @@ absl::StatusOr<bool> HaveCaughtUp(const v1::GetLinksResponse& response) {
   return have_caught_up;
 }
 
+std::string LateWritesText(const v1::LinkStatus& link) {
+  std::vector<std::string> ranges;
+  for (const auto& late : link.sync().late_writes())
+    ranges.insert(ranges.end(), late.writers().begin(), late.writers().end());
+  return ListText("\nThe source has records of promoted topics that were not copied:", ranges);
+}
+
 }  // namespace conclave::tools

@@ -22,6 +22,9 @@ std::string CopySummary(const v1::LinkProgress& progress);
 // happen without an operator. The response must list all partitions.
 absl::StatusOr<bool> HaveCaughtUp(const v1::GetLinksResponse& response);
 
+// Lists the offsets that the source has beyond the promoted ends; empty if there are none.
+std::string LateWritesText(const v1::LinkStatus& link);
+
 }  // namespace conclave::tools
 
 #endif  // CONCLAVE_TOOLS_CLI_LINK_STATUS_TEXT_H_

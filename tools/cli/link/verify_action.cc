@@ -15,6 +15,7 @@
 #include "tools/cli/balance/progress_printer.h"
 #include "tools/cli/link/link_actions.h"
 #include "tools/cli/link/link_output.h"
+#include "tools/cli/link/status_text.h"
 
 namespace conclave::tools {
 namespace {
@@ -86,6 +87,8 @@ absl::StatusOr<int> VerifyLink(const LinkContext& context) {
   }
   if (!total.differences.empty())
     text = ListText("The copy differs from the source:", total.differences);
+  ASSIGN_OR_RETURN(const v1::LinkStatus link, context.GetLink());
+  text += LateWritesText(link);
   Json differences = Json::Array();
   for (const std::string& difference : total.differences) differences.Add(difference);
   context.Print({{"partitions", total.partitions},
