@@ -33,17 +33,9 @@ filegroup(
     path = "third_party/rules_cc",
 )
 
-load("//third_party/bazel:abseil.bzl", "abseil_flags")
+load("//third_party/bazel:libraries.bzl", "libraries")
 
-abseil_flags(
-    name = "abseil",
-    modules = [
-        "absl_flat_hash_map",
-        "absl_statusor",
-        "absl_str_format",
-        "absl_time",
-    ],
-)
+libraries(name = "libraries")
 
 load("//third_party/bazel:installed_versions.bzl", "installed_versions")
 

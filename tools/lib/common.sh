@@ -3,6 +3,9 @@ set -eu
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 cd "$root"
+package_cache=${CONCLAVE_PACKAGE_CACHE:-${HOME:-/root}/.cache/conclave-package}
+# run_bazel adds these options to each build. The functions in variants.sh set them.
+variant_options=()
 
 # Prints a message to stderr.
 message() { printf '%s\n' "$*" >&2; }
@@ -92,7 +95,7 @@ run_bazel() {
   local status=0
   set +e
   # shellcheck disable=SC2086
-  bazel "$verb" $options "$@" 2>&1 |
+  bazel "$verb" $options "${variant_options[@]}" "$@" 2>&1 |
     sed -u -e 's/\x1b\[[0-9;]*[A-Za-z]//g' -e 's/\r//g' |
     grep --line-buffered -v -e 'linux-sandbox\(-pid1\)\?\.cc' -e '^Loading:' -e '^Analyzing:' \
       -e '^INFO: From ' -e '^    [A-Z/.].*; [0-9]*s [a-z-]*' -e '^    Testing .*\.\.\.$' \
@@ -121,17 +124,25 @@ build_with_estimate() (  # build_with_estimate TARGET...
   run_bazel_with_estimate "$events" build "$@" $libraries
 )
 
-# Installs packages of conda-forge into a cache directory, and puts their programs into PATH.
-use_conda_packages() {
-  local cache=${CONCLAVE_PACKAGE_CACHE:-$HOME/.cache/conclave-package} directory
-  directory=$cache/conda-$(echo "$*" | sha256sum | cut -c1-12)
+# Installs packages of conda-forge into a cache directory, and prints its path.
+conda_prefix() {
+  local directory
+  directory=$package_cache/conda-$(echo "$*" | sha256sum | cut -c1-12)
   if [ ! -e "$directory/complete" ]; then
     command -v micromamba >/dev/null ||
-      fail "micromamba is missing; this test uses it to install from conda-forge: $*"
+      fail "micromamba is missing; this command uses it to install from conda-forge: $*"
     message "installing into $directory: $*"
     rm -rf "$directory"
-    micromamba create --yes --quiet --prefix "$directory" --override-channels --channel conda-forge "$@" >&2
+    micromamba create --yes --quiet --prefix "$directory" --override-channels --channel conda-forge "$@" >&2 ||
+      fail "micromamba could not install: $*"
     touch "$directory/complete"
   fi
+  echo "$directory"
+}
+
+# Installs packages of conda-forge, and puts their programs into PATH.
+use_conda_packages() {
+  local directory
+  directory=$(conda_prefix "$@") || exit
   export PATH="$directory/bin:$PATH"
 }
