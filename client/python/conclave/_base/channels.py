@@ -28,7 +28,7 @@ os.environ.setdefault("GRPC_DNS_RESOLVER", "native")
 def _library() -> str:
     """Returns the name that 'conclave client list' shows. A source tree has no version."""
     try:
-        return "conclave-python/" + importlib.metadata.version("conclave")
+        return "conclave-python/" + importlib.metadata.version("conclave-client")
     except importlib.metadata.PackageNotFoundError:
         return "conclave-python"
 
