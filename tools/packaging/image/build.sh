@@ -1,6 +1,8 @@
 # Builds the container image without a container engine. tools/package reads this file.
 
 image_user=10001
+# The jobs of the Helm chart call the API of Kubernetes with these programs. Testcontainers needs bash.
+image_tools=(/bin/bash /usr/bin/curl /usr/bin/jq)
 
 # Writes the files that make the directory a small Linux system, with the image's user.
 write_image_system() {
@@ -26,14 +28,17 @@ write_image_system() {
 write_image_files() {
   local image=$1 libraries packages
   write_image_system "$image"
-  install "$programs"/* tools/packaging/image/conclave-entrypoint "$image/usr/bin"
-  install -D -m 644 -t "$image/usr/share/conclave/development" tools/packaging/image/*.toml
+  install "$programs"/* "${image_tools[@]}" tools/packaging/image/conclave-entrypoint "$image/usr/bin"
+  # Testcontainers starts Kafka's image with this path.
+  mkdir -p "$image/etc/kafka/docker"
+  ln -s /usr/bin/conclave-entrypoint "$image/etc/kafka/docker/run"
+  install -D -m 644 -t "$image/usr/share/conclave/development" tools/packaging/image/{*.toml,kafka-variables.sh}
   install -D -m 644 LICENSE "$image/usr/share/doc/conclave/LICENSE"
-  libraries=$(libraries_of "$programs"/* /bin/busybox)
+  libraries=$(libraries_of "$programs"/* /bin/busybox "${image_tools[@]}")
   # shellcheck disable=SC2086
   {
     install -m 644 $libraries "$image/usr/lib/x86_64-linux-gnu"
-    packages="$(packages_of $libraries) busybox ca-certificates"
+    packages="$(packages_of $libraries "${image_tools[@]}") busybox ca-certificates"
     copy_licences "$image/usr/share/doc/conclave/licenses" $packages
   }
   # Vulnerability scanners read the versions of the packages from this directory.
@@ -57,7 +62,7 @@ write_image_archive() {
 }
 
 build_image() {
-  install_packages busybox jq umoci
+  install_packages busybox curl jq umoci
   prepare_programs
   local files=$work/image layout=$work/layout created
   write_image_files "$files"
