@@ -556,10 +556,21 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} cannot use its new OIDC keys"
+          summary: "{{ $labels.instance }} cannot get the current OIDC keys"
           description: >-
-            Tokens with a new key are refused, and the node would not start again. Run
-            'conclave cluster health' to see the file and the reason.
+            Tokens with a new key are refused, and removed keys still work. With a bad
+            oidc.keys.file, the node would not start again. Run 'conclave cluster health' to see
+            the reason.
+
+      - alert: ConclaveOidcKeysExpire
+        expr: conclave_oidc_keys_remaining_seconds < 3600 and conclave_oidc_keys_failing == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} refuses all OIDC tokens, or will within an hour"
+          description: >-
+            The node cannot fetch the keys of the OIDC provider. Run 'conclave cluster health' to
+            see the reason. Repair the provider, or raise oidc.keys.max.age.ms and restart the node.
 
       # --- The web console
       - alert: ConclaveConsoleLoginsFail

@@ -565,6 +565,20 @@ tests:
         eval_time: 6m
         exp_samples: [{labels: '{alertname="ConclaveOidcKeysFail", instance="b1"}', value: 1}]
 
+  - name: The keys of the OIDC provider expire
+    interval: 15s
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x80}
+      - {series: 'conclave_oidc_keys_failing{job="conclave", instance="b1"}', values: 1x80}
+      - {series: 'conclave_oidc_keys_remaining_seconds{job="conclave", instance="b1"}', values: 3000-15x80}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 4m, exp_samples: []}
+      - expr: *firing
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="ConclaveOidcKeysFail", instance="b1"}', value: 1}
+          - {labels: '{alertname="ConclaveOidcKeysExpire", instance="b1"}', value: 1}
+
   # --- Processes
   - name: The feature level is not raised for a day
     interval: 5m

@@ -491,7 +491,8 @@ void BrokerNode::OnMetadata(const MetadataDelta& delta) {
     return Fail(supported);
   shards_.StoreMetadata(metadata_.voters());
   addresses_.Update(image());
-  if (has_caught_up_) gate_->policy().Publish(image().security());
+  gate_->policy().Publish(has_caught_up_ ? image().security()
+                                         : image().security().OnlyRevocations());
   if (has_caught_up_ || IsRegisteredInImage()) {
     FollowSettings();
     links_->OnMetadata(image(), auto_creates_topics_);

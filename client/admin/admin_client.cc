@@ -349,6 +349,20 @@ void AdminClient::ExplainAccess(v1::ExplainAccessRequest request,
   Call(security_methods::kExplainAccess, std::move(request), Repeatable::kYes, std::move(done));
 }
 
+void AdminClient::AlterRoles(v1::AlterRolesRequest request, Done<v1::AlterRolesResponse> done) {
+  Call(security_methods::kAlterRoles, std::move(request), Repeatable::kNo, std::move(done));
+}
+
+void AdminClient::RevokeCertificate(v1::RevokeCertificateRequest request,
+                                    Done<v1::RevokeCertificateResponse> done) {
+  Call(security_methods::kRevokeCertificate, std::move(request), Repeatable::kNo, std::move(done));
+}
+
+void AdminClient::ListRevocations(v1::ListRevocationsRequest request,
+                                  Done<v1::ListRevocationsResponse> done) {
+  Call(security_methods::kListRevocations, std::move(request), Repeatable::kYes, std::move(done));
+}
+
 void AdminClient::AlterQuotas(v1::AlterQuotasRequest request, Done<v1::AlterQuotasResponse> done) {
   Call(security_methods::kAlterQuotas, std::move(request), Repeatable::kYes, std::move(done));
 }

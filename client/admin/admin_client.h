@@ -136,6 +136,10 @@ class AdminClient {
   void DeleteAcls(v1::DeleteAclsRequest request, Done<v1::DeleteAclsResponse> done);
   void DescribeAcls(v1::DescribeAclsRequest request, Done<v1::DescribeAclsResponse> done);
   void ExplainAccess(v1::ExplainAccessRequest request, Done<v1::ExplainAccessResponse> done);
+  void AlterRoles(v1::AlterRolesRequest request, Done<v1::AlterRolesResponse> done);
+  void RevokeCertificate(v1::RevokeCertificateRequest request,
+                         Done<v1::RevokeCertificateResponse> done);
+  void ListRevocations(v1::ListRevocationsRequest request, Done<v1::ListRevocationsResponse> done);
   void AlterQuotas(v1::AlterQuotasRequest request, Done<v1::AlterQuotasResponse> done);
   void DescribeQuotas(v1::DescribeQuotasRequest request, Done<v1::DescribeQuotasResponse> done);
 

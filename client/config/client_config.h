@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_CLIENT_CONFIG_CLIENT_CONFIG_H_
 #define CONCLAVE_CLIENT_CONFIG_CLIENT_CONFIG_H_
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -32,6 +33,9 @@ struct ClientConfig {
   std::string token = {};
   // The name of the client for quotas, in printable ASCII.
   std::string client_id = {};
+  // A gateway sets this function. It returns the IP address of the gateway's own client, for the
+  // audit log. It is called for each call, on any thread.
+  std::function<std::string()> forwarded_for = nullptr;
 
   bool UsesTls() const;
 };

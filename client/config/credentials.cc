@@ -57,7 +57,7 @@ absl::StatusOr<SecretSource> AuthorizationOf(const ClientConfig& config) {
 
 absl::StatusOr<ClientSecurity> LoadCredentials(const ClientConfig& config) {
   RETURN_IF_ERROR(CheckClientConfig(config));
-  ClientSecurity security{.client_id = config.client_id};
+  ClientSecurity security{.client_id = config.client_id, .forwarded_for = config.forwarded_for};
   if (!config.UsesTls()) return security;
   TlsPaths paths;
   paths.ca_file = config.ca_file;

@@ -131,6 +131,10 @@ absl::Status RestorePlan::AddSettingsAndUsers(const v1::MetadataBackup& backup, 
     *record.mutable_config() = config;
     builder.Add(record);
   }
+  for (const v1::RevokedCertificate& certificate : backup.revoked_certificates()) {
+    *record.mutable_revocation()->mutable_certificate() = certificate;
+    builder.Add(record);
+  }
   for (const v1::User& user : backup.users()) {
     *record.mutable_user() = user;
     if (!image_.security().users->users().contains(user.name())) builder.Add(record);

@@ -40,6 +40,8 @@ absl::Status CheckResource(const MetadataImage& image, const v1::LinkRecord& lin
     return MakeError(v1::POLICY_VIOLATION, "the link may not change these ACLs");
   for (const v1::Acl& acl : resource.acls()) {
     RETURN_IF_ERROR(CheckAcl(acl));
+    if (!acl.principal().starts_with(kUserPrefix))
+      return MakeError(v1::POLICY_VIOLATION, "a link may copy only the ACLs of users");
     if (acl.prefixed() || acl.resource_type() != resource.type() || acl.name() != resource.name())
       return MakeError(v1::INVALID_REQUEST, "a copied ACL must name only its own topic or group");
   }

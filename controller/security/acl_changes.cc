@@ -49,7 +49,7 @@ absl::StatusOr<Change<v1::CreateAclsResponse>> CreateAcls(const AclSet& acls,
   AclSet added;
   for (const v1::Acl& acl : request.acls()) {
     absl::Status valid = CheckAcl(acl);
-    if (valid.ok()) valid = CheckSubject(acl.principal().substr(kUserPrefix.size()));
+    if (valid.ok()) valid = CheckSubject(UserNameIn(acl.principal()));
     *change.response.add_errors() = ErrorFromStatus(valid);
     if (valid.ok() && !acls.Contains(acl)) added.Add(acl);
   }
@@ -92,7 +92,7 @@ v1::DescribeAclsResponse DescribeAcls(const AclSet& acls, const v1::DescribeAcls
   return response;
 }
 
-absl::StatusOr<v1::ExplainAccessResponse> ExplainAccess(const AclSet& acls,
+absl::StatusOr<v1::ExplainAccessResponse> ExplainAccess(const AclSet& acls, const UserSet& users,
                                                         const v1::ExplainAccessRequest& request) {
   // The question has the same parts as an ACL, with the same limits.
   v1::Acl asked;
@@ -105,12 +105,16 @@ absl::StatusOr<v1::ExplainAccessResponse> ExplainAccess(const AclSet& acls,
   RETURN_IF_ERROR(CheckAcl(asked));
   const std::string host = CanonicalIpAddress(asked.host()).value_or("");
   // The owner of a certificate also has the ACLs of its common name.
-  const std::string name = asked.principal().substr(kUserPrefix.size());
+  const std::string name(UserNameIn(asked.principal()));
   RETURN_IF_ERROR(CheckSubject(name));
   const std::string subject = IsSubject(name) ? asked.principal() : "";
-  const std::string user = std::string(kUserPrefix) + (IsSubject(name) ? CommonNameIn(name) : name);
-  const AclSet::Request question{user,         host,   asked.operation(), asked.resource_type(),
-                                 asked.name(), subject};
+  const std::string user =
+      IsSubject(name) ? std::string(kUserPrefix) + CommonNameIn(name) : asked.principal();
+  const std::vector<std::string> groups(request.token_groups().begin(),
+                                        request.token_groups().end());
+  const std::vector<std::string> memberships = MembershipsOf(users, user, groups);
+  const AclSet::Request question{user,         host,    asked.operation(), asked.resource_type(),
+                                 asked.name(), subject, memberships};
   const std::optional<v1::Acl> acl = acls.Decide(question);
   v1::ExplainAccessResponse response;
   response.set_allowed(acl && !acl->deny());

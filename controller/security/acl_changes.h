@@ -19,7 +19,7 @@ absl::StatusOr<Change<v1::DeleteAclsResponse>> DeleteAcls(const AclSet& acls,
                                                           Now now);
 
 v1::DescribeAclsResponse DescribeAcls(const AclSet& acls, const v1::DescribeAclsRequest& request);
-absl::StatusOr<v1::ExplainAccessResponse> ExplainAccess(const AclSet& acls,
+absl::StatusOr<v1::ExplainAccessResponse> ExplainAccess(const AclSet& acls, const UserSet& users,
                                                         const v1::ExplainAccessRequest& request);
 
 }  // namespace conclave::controller

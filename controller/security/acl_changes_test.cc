@@ -42,10 +42,10 @@ TEST(AclChangesTest, AnExplanationNamesTheDenialThatWins) {
   request.set_principal("User:u");
   request.set_resource_type(v1::RESOURCE_TYPE_TOPIC);
   request.set_name("logs");
-  EXPECT_FALSE(ExplainAccess(acls, request).ok());
+  EXPECT_FALSE(ExplainAccess(acls, UserSet(), request).ok());
   request.set_operation(v1::ACL_OPERATION_READ);
-  EXPECT_FALSE(ExplainAccess(acls, request)->allowed());
-  EXPECT_EQ(ExplainAccess(acls, request)->acl().name(), "lo");
+  EXPECT_FALSE(ExplainAccess(acls, UserSet(), request)->allowed());
+  EXPECT_EQ(ExplainAccess(acls, UserSet(), request)->acl().name(), "lo");
 }
 
 }  // namespace

@@ -43,6 +43,19 @@ std::string RoughTime(int64_t seconds) {
                         : absl::StrCat(seconds, " seconds");
 }
 
+v1::HealthFinding OidcProviderFinding(const SecuredNode& node) {
+  const int64_t left = node.security->oidc_keys_remaining_seconds();
+  v1::HealthFinding finding = SecurityWarning(
+      v1::HEALTH_PROBLEM_OIDC_PROVIDER,
+      absl::StrCat(
+          node.Name(), " cannot fetch the keys of the OIDC provider, and ",
+          left > 0 ? "will refuse all tokens in " + RoughTime(left) : "refuses all tokens"),
+      node.security->oidc_problem(),
+      "Check the provider, the network, oidc.issuer and oidc.ca.file. The node keeps trying");
+  finding.set_is_warning(left > 0);
+  return finding;
+}
+
 void AddFindingsOfNode(const SecuredNode& node, std::vector<v1::HealthFinding>& findings) {
   const size_t first = findings.size();
   for (const v1::CertificateExpiry& certificate : node.security->certificates()) {
@@ -66,6 +79,7 @@ void AddFindingsOfNode(const SecuredNode& node, std::vector<v1::HealthFinding>& 
                         "then, but may not start with this file"));
     findings.back().set_is_warning(false);
   }
+  if (!node.security->oidc_problem().empty()) findings.push_back(OidcProviderFinding(node));
   for (const std::string& listener : node.security->sasl_plaintext_listeners()) {
     findings.push_back(SecurityWarning(
         v1::HEALTH_PROBLEM_SASL_PLAINTEXT,
@@ -113,7 +127,7 @@ void AddSubjectFindings(const AclSet& acls, std::vector<v1::HealthFinding>& find
   std::vector<std::string> allowing;
   std::vector<std::string> malformed;
   for (const v1::Acl& acl : acls.ToList()) {
-    const std::string name = acl.principal().substr(kUserPrefix.size());
+    const std::string name(UserNameIn(acl.principal()));
     if (!CheckSubject(name).ok()) {
       malformed.push_back(ToText(acl));
     } else if (IsSubject(name) && !acl.deny()) {

@@ -26,6 +26,8 @@
 #include "controller/link/linked_topics.h"
 #include "controller/security/acl_changes.h"
 #include "controller/security/quota_changes.h"
+#include "controller/security/revocation_changes.h"
+#include "controller/security/role_changes.h"
 #include "controller/security/user_changes.h"
 #include "controller/server/method_registrar.h"
 #include "controller/server/survey.h"
@@ -119,13 +121,21 @@ void AddSecurityMethods(MethodRegistrar& methods, ControllerCore& core) {
   methods.AddChange(security_methods::kAlterQuotas, [next](const auto& request, Now now) {
     return AlterQuotas(*next().quotas, request, now);
   });
+  methods.AddChange(security_methods::kAlterRoles, [next](const auto& request, Now now) {
+    return AlterRoles(*next().users, request, now);
+  });
+  methods.AddChange(security_methods::kRevokeCertificate, [next](const auto& request, Now now) {
+    return RevokeCertificate(*next().revocations, request, now);
+  });
+  methods.AddRead(security_methods::kListRevocations,
+                  [committed](const auto&) { return ListRevocations(*committed().revocations); });
   methods.AddRead(security_methods::kDescribeUsers,
                   [committed](const auto&) { return DescribeUsers(*committed().users); });
   methods.AddRead(security_methods::kDescribeAcls, [committed](const auto& request) {
     return DescribeAcls(*committed().acls, request);
   });
   methods.AddRead(security_methods::kExplainAccess, [committed](const auto& request) {
-    return ExplainAccess(*committed().acls, request);
+    return ExplainAccess(*committed().acls, *committed().users, request);
   });
   methods.AddRead(security_methods::kDescribeQuotas,
                   [committed](const auto&) { return DescribeQuotas(*committed().quotas); });

@@ -160,7 +160,7 @@ class SecureClientsTest(unittest.TestCase):
         outputs = [self.cluster.must("user", "add", "carol", stdin=first + "\n")]
         self.assertIn("exists already", self.cluster.cli("user", "add", "carol", stdin="x").stderr)
         self.assertIn("no user", self.cluster.cli("user", "passwd", "karol", stdin="x").stderr)
-        self.assertIn({"name": "carol", "mechanisms": ["SCRAM-SHA-256", "SCRAM-SHA-512"]},
+        self.assertIn({"name": "carol", "mechanisms": ["SCRAM-SHA-256", "SCRAM-SHA-512"], "roles": []},
                       self.cluster.json("user", "list")["users"])
         write_private(self.path("carol.password"), first)
         config = write_private(self.path("carol.toml"), f'ca.file = "{self.ca_file}"\n'

@@ -23,6 +23,7 @@ constexpr size_t kRequestOverheadBytes = 1024;
 constexpr Duration kLongestThrottlePause = Duration::Seconds(1);
 // A throttled request may wait this long even if its own timeout is shorter.
 constexpr Duration kShortestProduceTimeout = Duration::Seconds(10);
+constexpr Duration kRevocationCheckInterval = Duration::Seconds(1);
 
 // Returns true for the requests that can wait for minutes, because other clients decide when they
 // end.
@@ -64,6 +65,7 @@ KafkaConnection::KafkaConnection(const Shared& shared, std::string listener,
 
 KafkaConnection::~KafkaConnection() {
   if (throttle_timer_) shared_.environment.executor.Cancel(*throttle_timer_);
+  if (certificate_timer_) shared_.environment.executor.Cancel(*certificate_timer_);
 }
 
 MonotonicTime KafkaConnection::idle_since() const {
@@ -251,7 +253,18 @@ absl::Status KafkaConnection::ReadProof() {
   ASSIGN_OR_RETURN(Login login, authenticator->FromCertificate(proof, state_.access.client()));
   if (login.proof != Login::Proof::kNone) stream_->MarkLoggedIn();
   state_.access.SetLogin(std::move(login));
+  if (proof.certificate != nullptr) WatchCertificate(proof.certificate);
   return absl::OkStatus();
+}
+
+void KafkaConnection::WatchCertificate(std::shared_ptr<const PeerCertificate> certificate) {
+  certificate_timer_ =
+      shared_.environment.executor.PostAfter(kRevocationCheckInterval, [this, certificate] {
+        certificate_timer_.reset();
+        const absl::Status valid = shared_.environment.authenticator->CheckNotRevoked(*certificate);
+        if (!valid.ok()) return End(ReasonOf(valid), valid);
+        WatchCertificate(certificate);
+      });
 }
 
 absl::Status KafkaConnection::CheckLogin(const Arrived& request) {

@@ -113,6 +113,8 @@ class KafkaConnection : private StreamHandler {
   bool IsGivenUp(const Arrived& request) const;
   // Logs the client in with its certificate, if it has one.
   absl::Status ReadProof();
+  // Ends the connection when its certificate is revoked, even if the client sends no request.
+  void WatchCertificate(std::shared_ptr<const PeerCertificate> certificate);
   // Returns an error if the client may not send this request now. The connection must then be
   // closed.
   absl::Status CheckLogin(const Arrived& request);
@@ -135,6 +137,7 @@ class KafkaConnection : private StreamHandler {
   // The client id cannot change after the first fetch, because all fetches count for its quota.
   bool has_fetched_ = false;
   std::optional<TimerId> throttle_timer_;
+  std::optional<TimerId> certificate_timer_;
   // The end of the throttle time of the last produce response.
   MonotonicTime produces_again_at_;
   bool has_client_closed_ = false;

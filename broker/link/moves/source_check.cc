@@ -247,7 +247,7 @@ Future<absl::Status> SourceCheck::AddAcls() {
   }
   for (const v1::Acl& acl : *acls) {
     if (!CheckSourceAcl(acl).ok()) {
-      differences_[absl::StrCat("Conclave cannot store the ACL '", SourceText(ToText(acl)), "'")];
+      differences_[absl::StrCat("a link cannot copy the ACL '", SourceText(ToText(acl)), "'")];
     } else if (!image_.security().acls->Contains(acl) && acl.principal() != source_.principal()) {
       if (plan.wildcards.Contains(acl)) add(response_.mutable_wildcard_acls(), acl);
       if (acl.prefixed() || !plan.wanted.contains({acl.resource_type(), acl.name()}))

@@ -69,7 +69,12 @@ void PlanResource(const AclResource& resource, const std::vector<const v1::Acl*>
 
 absl::Status CheckSourceAcl(const v1::Acl& acl) {
   RETURN_IF_ERROR(CheckAcl(acl));
-  return CheckSubject(acl.principal().substr(kUserPrefix.size()));
+  if (!acl.principal().starts_with(kUserPrefix)) {
+    return MakeError(v1::POLICY_VIOLATION,
+                     "a role or a group can have other members here. Check them, and create the "
+                     "ACLs with 'conclave acl add'");
+  }
+  return CheckSubject(UserNameIn(acl.principal()));
 }
 
 absl::StatusOr<AclPlan> AclPlan::Make(const std::vector<v1::Acl>& source,

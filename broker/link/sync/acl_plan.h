@@ -34,7 +34,7 @@ struct AclPlan {
   std::set<std::string> omissions;
 };
 
-// Returns an error if Conclave cannot store an ACL of a source.
+// Returns an error if a link cannot copy an ACL of a source.
 absl::Status CheckSourceAcl(const v1::Acl& acl);
 
 }  // namespace conclave::link

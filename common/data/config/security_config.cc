@@ -31,13 +31,25 @@ absl::StatusOr<std::optional<OidcConfig>> OidcConfigOf(const Settings& settings)
   const OidcConfig oidc{.issuer = settings.Text("oidc.issuer").value_or(""),
                         .audience = settings.Text("oidc.audience").value_or(""),
                         .keys_file = settings.Text("oidc.keys.file").value_or(""),
-                        .user_claim = settings.Text("oidc.user.claim").value_or("sub")};
-  const int missing = oidc.issuer.empty() + oidc.audience.empty() + oidc.keys_file.empty();
-  if (missing == 0) return oidc;
-  if (missing == 3 && !settings.IsGiven("oidc.user.claim")) return std::nullopt;
-  return MakeError(v1::INVALID_CONFIG,
-                   "logins with OIDC tokens need all of oidc.issuer, oidc.audience and "
-                   "oidc.keys.file; set the missing ones");
+                        .user_claim = settings.Text("oidc.user.claim").value_or("sub"),
+                        .groups_claim = settings.Text("oidc.groups.claim").value_or(""),
+                        .ca_file = settings.Text("oidc.ca.file").value_or(""),
+                        .refresh_interval = settings.Milliseconds("oidc.keys.refresh.ms"),
+                        .max_key_age = settings.Milliseconds("oidc.keys.max.age.ms")};
+  if (oidc.max_key_age.milliseconds() < 2 * oidc.refresh_interval.milliseconds()) {
+    return MakeError(v1::INVALID_CONFIG,
+                     "oidc.keys.max.age.ms must be at least twice oidc.keys.refresh.ms, or the "
+                     "keys could expire before the node fetches them again");
+  }
+  if (!oidc.issuer.empty() && !oidc.audience.empty()) return oidc;
+  for (const char* key : {"oidc.issuer", "oidc.audience", "oidc.keys.file", "oidc.user.claim",
+                          "oidc.groups.claim", "oidc.ca.file"}) {
+    if (!settings.IsGiven(key)) continue;
+    return MakeError(
+        v1::INVALID_CONFIG,
+        "logins with OIDC tokens need both oidc.issuer and oidc.audience; set the missing ones");
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -65,12 +77,25 @@ std::vector<SettingDefinition> WithSecuritySettings(std::vector<SettingDefinitio
        IntegerSetting("security.connections.per.second", 200, 1, 1000000,
                       "How many new connections each listener accepts from one address in a "
                       "second, if it accepts only TLS."),
-       OptionalText("oidc.issuer", "none", "The value that the claim iss of a token must have."),
+       OptionalText("oidc.issuer", "none",
+                    "The URL of the OIDC provider, exactly as in the claim iss of its tokens. "
+                    "Without oidc.keys.file, the node fetches the provider's keys from there."),
        OptionalText("oidc.audience", "none", "A value that the claim aud of a token must contain."),
        OptionalPath("oidc.keys.file", "none",
                     "File with the public keys of the OIDC provider, as a JSON Web Key Set. The "
                     "node notices a new file without a restart."),
        OptionalText("oidc.user.claim", "sub", "The claim of a token that has the user's name."),
+       OptionalText("oidc.groups.claim", "none",
+                    "The claim of a token that has the user's groups, such as groups or "
+                    "realm_access.roles. ACLs name them as Group:NAME."),
+       OptionalPath("oidc.ca.file", "those of the operating system",
+                    "Authorities for the HTTPS certificate of the OIDC provider, in PEM format."),
+       MillisecondsSetting("oidc.keys.refresh.ms", 300'000, 2000, 86'400'000,
+                           "How often the node fetches the keys of the OIDC provider. A key that "
+                           "the provider has removed works for at most this time."),
+       MillisecondsSetting("oidc.keys.max.age.ms", 86'400'000, 4000, 2'592'000'000,
+                           "How long fetched keys stay valid while the OIDC provider does not "
+                           "answer, also after a restart of the node."),
        OptionalPath("audit.file", "audit/audit.jsonl in data.dir if tls.dir is set, otherwise none",
                     "File to which the node writes denials, logins and administrative changes.")});
   return definitions;

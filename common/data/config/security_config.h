@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "common/base/types/time.h"
 #include "common/data/config/setting.h"
 
 namespace conclave {
@@ -16,9 +17,16 @@ namespace conclave {
 struct OidcConfig {
   std::string issuer;
   std::string audience;
-  // A JSON Web Key Set (RFC 7517) with the provider's public keys.
+  // A JSON Web Key Set (RFC 7517) with the provider's public keys. If it is empty, the node fetches
+  // the keys through the URL in `issuer`.
   std::string keys_file;
   std::string user_claim = "sub";
+  // Empty: the node ignores the groups in tokens.
+  std::string groups_claim = {};
+  // These three apply only to fetched keys.
+  std::string ca_file = {};
+  Duration refresh_interval = Duration::Seconds(300);
+  Duration max_key_age = Duration::Seconds(24 * 3600);
 };
 
 // The security settings, which brokers and controllers share. Empty texts stand for settings that

@@ -22,6 +22,15 @@ std::string LowerName(const std::string& name, std::string_view prefix) {
 
 absl::Status InvalidAcl(std::string why) { return MakeError(v1::INVALID_REQUEST, std::move(why)); }
 
+absl::Status CheckPrincipal(std::string_view principal) {
+  const std::string_view name = principal.substr(principal.find(':') + 1);
+  if (principal.starts_with(kUserPrefix)) return CheckUserName(name);
+  if (principal.starts_with(kRolePrefix) || principal.starts_with(kTokenGroupPrefix))
+    return CheckRoleName(name);
+  return InvalidAcl(
+      "a principal has the form User:NAME, Role:NAME or Group:NAME; User:* stands for all users");
+}
+
 bool MatchesName(const v1::AclFilter& filter, const v1::Acl& acl) {
   if (filter.pattern() == v1::AclFilter::LITERAL && acl.prefixed()) return false;
   if (filter.pattern() == v1::AclFilter::PREFIXED && !acl.prefixed()) return false;
@@ -64,6 +73,17 @@ absl::Status CheckUserName(std::string_view name) {
   return InvalidAcl("the name of a user must have 1 to 255 bytes, without control characters");
 }
 
+absl::Status CheckRoleName(std::string_view name) {
+  if (name != "*" && CheckUserName(name).ok()) return absl::OkStatus();
+  return InvalidAcl(
+      "the name of a role or a group must have 1 to 255 bytes without control characters, and must "
+      "not be *; User:* stands for all users");
+}
+
+std::string_view UserNameIn(std::string_view principal) {
+  return principal.starts_with(kUserPrefix) ? principal.substr(kUserPrefix.size()) : "";
+}
+
 absl::Status CheckAcl(const v1::Acl& acl) {
   if (!v1::ResourceType_IsValid(acl.resource_type()) ||
       acl.resource_type() == v1::RESOURCE_TYPE_UNSPECIFIED) {
@@ -80,13 +100,10 @@ absl::Status CheckAcl(const v1::Acl& acl) {
       (acl.name() != kClusterResource || acl.prefixed())) {
     return InvalidAcl(absl::StrCat("the cluster has the literal name ", kClusterResource));
   }
-  if (!acl.principal().starts_with(kUserPrefix)) {
-    return InvalidAcl("a principal has the form User:NAME; User:* stands for all users");
-  }
   if (acl.host() != "*" && !CanonicalIpAddress(acl.host())) {
     return InvalidAcl("the host of an ACL must be one IP address, or * for all hosts");
   }
-  return CheckUserName(std::string_view(acl.principal()).substr(kUserPrefix.size()));
+  return CheckPrincipal(acl.principal());
 }
 
 bool Matches(const v1::AclFilter& filter, const v1::Acl& acl) {

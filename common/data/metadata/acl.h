@@ -15,6 +15,9 @@ namespace conclave {
 inline constexpr char kClusterResource[] = "kafka-cluster";
 // The start of every user's principal.
 inline constexpr std::string_view kUserPrefix = "User:";
+// The start of the principal of a role, and of a group in an OIDC token.
+inline constexpr std::string_view kRolePrefix = "Role:";
+inline constexpr std::string_view kTokenGroupPrefix = "Group:";
 
 // Return names such as "describe-configs" and "topic".
 std::string OperationName(v1::AclOperation operation);
@@ -28,6 +31,10 @@ std::string ToText(const v1::Acl& acl);
 absl::Status CheckAcl(const v1::Acl& acl);
 // Returns INVALID_REQUEST unless the name has 1 to 255 bytes of printable UTF-8.
 absl::Status CheckUserName(std::string_view name);
+// Returns INVALID_REQUEST unless a role or a group of a token can have this name.
+absl::Status CheckRoleName(std::string_view name);
+// Returns the name in a principal "User:NAME"; empty for a role or a group.
+std::string_view UserNameIn(std::string_view principal);
 
 bool Matches(const v1::AclFilter& filter, const v1::Acl& acl);
 

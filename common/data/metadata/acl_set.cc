@@ -10,6 +10,14 @@ namespace conclave {
 namespace {
 
 constexpr std::string_view kAllUsers = "User:*";
+constexpr size_t kOwnPrincipals = 3;
+
+// Returns the user's own principals first, and then its memberships.
+std::string_view PrincipalAt(const AclSet::Request& request, size_t index) {
+  if (index >= kOwnPrincipals) return request.memberships[index - kOwnPrincipals];
+  const std::string_view own[kOwnPrincipals] = {request.principal, request.subject, kAllUsers};
+  return own[index];
+}
 
 bool IsImplied(v1::AclOperation wanted, v1::AclOperation allowed) {
   if (wanted == v1::ACL_OPERATION_DESCRIBE_CONFIGS)
@@ -111,12 +119,12 @@ bool AclSet::Applies(const Entry& entry, const Request& request) {
 
 AclSet::Found AclSet::Find(const Request& request, bool literal_name) const {
   Found best;
-  for (const std::string_view principal : {request.principal, request.subject, kAllUsers}) {
+  for (size_t i = 0; i < kOwnPrincipals + request.memberships.size(); ++i) {
+    const std::string_view principal = PrincipalAt(request, i);
     const Patterns* patterns = FindPatterns(principal, request.type);
     if (patterns == nullptr) continue;
     // A user whose name only looks like a subject must not get the permissions of that certificate.
-    const bool may_allow =
-        principal == request.subject || !IsSubject(principal.substr(principal.find(':') + 1));
+    const bool may_allow = principal == request.subject || !IsSubject(UserNameIn(principal));
     const auto consider = [&](const ByName::value_type& named, bool prefixed) {
       for (const Entry& entry : named.second) {
         const bool would_win = best.entry == nullptr || (entry.deny && !best.entry->deny);
@@ -140,7 +148,7 @@ AclSet::Found AclSet::FindDeciding(const Request& request) const {
       request.operation == v1::ACL_OPERATION_CREATE && request.type == v1::RESOURCE_TYPE_TOPIC;
   if (found.entry != nullptr || !creates_topic) return found;
   return Find({request.principal, request.host, request.operation, v1::RESOURCE_TYPE_CLUSTER,
-               kClusterResource, request.subject},
+               kClusterResource, request.subject, request.memberships},
               /*literal_name=*/true);
 }
 
@@ -156,7 +164,8 @@ std::optional<v1::Acl> AclSet::Decide(const Request& request) const {
 }
 
 bool AclSet::AllowsSome(const Request& request) const {
-  for (const std::string_view principal : {request.principal, request.subject, kAllUsers}) {
+  for (size_t i = 0; i < kOwnPrincipals + request.memberships.size(); ++i) {
+    const std::string_view principal = PrincipalAt(request, i);
     const Patterns* patterns = FindPatterns(principal, request.type);
     if (patterns == nullptr) continue;
     for (const bool prefixed : {false, true}) {

@@ -7,6 +7,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -30,6 +31,8 @@ class AclSet {
     std::string_view name;
     // The second principal of a login with a certificate, such as "User:CN=app,O=shop".
     std::string_view subject = {};
+    // The principals of the user's roles and groups; see MembershipsOf().
+    std::span<const std::string> memberships = {};
   };
 
   // Return false if nothing has changed. The ACL must have passed CheckAcl().

@@ -81,6 +81,8 @@ v1::MetadataImageProto MetadataContents::ToProto() const {
   for (const auto& [name, user] : security.users->users()) *proto.add_users() = user;
   for (v1::Acl& acl : security.acls->ToList()) *proto.add_acls() = std::move(acl);
   for (v1::Quota& quota : security.quotas->ToList()) *proto.add_quotas() = std::move(quota);
+  for (v1::RevokedCertificate& certificate : security.revocations->ToList())
+    *proto.add_revoked_certificates() = std::move(certificate);
   if (*balance != BalanceState()) *proto.mutable_balance() = balance->ToRecord();
   if (bucket.is_set()) *proto.mutable_bucket() = bucket.record();
   bucket.ForEachTier([&proto](const PartitionId& id, const v1::TierPointer& pointer) {

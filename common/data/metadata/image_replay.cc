@@ -56,6 +56,10 @@ absl::Status ForEachRecord(const v1::MetadataImageProto& proto, Visit visit) {
     *record.mutable_quota() = quota;
     RETURN_IF_ERROR(visit(record));
   }
+  for (const v1::RevokedCertificate& certificate : proto.revoked_certificates()) {
+    *record.mutable_revocation()->mutable_certificate() = certificate;
+    RETURN_IF_ERROR(visit(record));
+  }
   if (proto.has_balance()) {
     *record.mutable_balance() = proto.balance();
     RETURN_IF_ERROR(visit(record));

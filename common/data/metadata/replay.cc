@@ -98,6 +98,8 @@ absl::Status MetadataReplay::Record(const v1::MetadataRecord& record) {
       return Replay(record.acl());
     case v1::MetadataRecord::kQuota:
       return Replay(record.quota());
+    case v1::MetadataRecord::kRevocation:
+      return Replay(record.revocation());
     case v1::MetadataRecord::kFeatureLevel:
       return Replay(record.feature_level());
     case v1::MetadataRecord::kBalance:
@@ -183,6 +185,7 @@ SecurityMetadata& MetadataReplay::EditSecurity() {
 
 absl::Status MetadataReplay::Replay(const v1::User& record) {
   absl::Status valid = CheckUserName(record.name());
+  for (const std::string& role : record.roles()) valid.Update(CheckRoleName(role));
   for (const v1::ScramCredential& each : record.credentials()) {
     valid.Update(CheckScramParameters(each.mechanism(), each.iterations(), each.salt()));
   }
@@ -206,6 +209,13 @@ absl::Status MetadataReplay::Replay(const v1::Quota& record) {
   const absl::Status valid = CheckQuota(record);
   if (!valid.ok()) return InvalidRecord(std::string(valid.message()));
   EditSecurity().quotas.Edit().Put(record);
+  return absl::OkStatus();
+}
+
+absl::Status MetadataReplay::Replay(const v1::RevocationRecord& record) {
+  const absl::Status valid = CheckRevokedCertificate(record.certificate());
+  if (!valid.ok()) return InvalidRecord(std::string(valid.message()));
+  EditSecurity().revocations.Edit().Apply(record);
   return absl::OkStatus();
 }
 

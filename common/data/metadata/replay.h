@@ -57,6 +57,7 @@ class MetadataReplay {
   absl::Status Replay(const v1::User& record);
   absl::Status Replay(const v1::AclRecord& record);
   absl::Status Replay(const v1::Quota& record);
+  absl::Status Replay(const v1::RevocationRecord& record);
   absl::Status Replay(const v1::FeatureLevelRecord& record);
   absl::Status Replay(const v1::BalanceRecord& record);
   absl::Status Replay(const v1::BucketRecord& record);

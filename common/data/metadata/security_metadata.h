@@ -4,15 +4,25 @@
 #include "common/data/metadata/acl_set.h"
 #include "common/data/metadata/copy_on_write.h"
 #include "common/data/metadata/quota_set.h"
+#include "common/data/metadata/revocation_list.h"
 #include "common/data/metadata/user_set.h"
 
 namespace conclave {
 
-// The users, ACLs and quotas of a cluster. A copy is cheap, and another thread may read the copy.
+// The users, ACLs, quotas and revoked certificates of a cluster. A copy is cheap, and another
+// thread may read the copy.
 struct SecurityMetadata {
   CopyOnWrite<UserSet> users;
   CopyOnWrite<AclSet> acls;
   CopyOnWrite<QuotaSet> quotas;
+  CopyOnWrite<RevocationList> revocations;
+
+  // Returns the part that a node can use while its metadata may be old, because it allows nothing.
+  SecurityMetadata OnlyRevocations() const {
+    SecurityMetadata part;
+    part.revocations = revocations;
+    return part;
+  }
 
   friend bool operator==(const SecurityMetadata&, const SecurityMetadata&) = default;
 };

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/base/error/error.h"
+#include "common/data/metadata/acl.h"
 
 namespace conclave {
 
@@ -35,6 +36,18 @@ bool operator==(const UserSet& a, const UserSet& b) {
   return std::ranges::equal(a.users_, b.users_, [](const auto& left, const auto& right) {
     return left.second.SerializeAsString() == right.second.SerializeAsString();
   });
+}
+
+std::vector<std::string> MembershipsOf(const UserSet& users, std::string_view principal,
+                                       std::span<const std::string> token_groups) {
+  std::vector<std::string> memberships;
+  if (const v1::User* user = users.Find(UserNameIn(principal))) {
+    for (const std::string& role : user->roles())
+      memberships.push_back(std::string(kRolePrefix) + role);
+  }
+  for (const std::string& group : token_groups)
+    memberships.push_back(std::string(kTokenGroupPrefix) + group);
+  return memberships;
 }
 
 }  // namespace conclave

@@ -3,8 +3,10 @@
 
 #include <functional>
 #include <map>
+#include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "conclave/v1/security_records.pb.h"
@@ -32,6 +34,10 @@ class UserSet {
  private:
   Users users_;
 };
+
+// Returns the principals of the roles of the user `principal`, and those of `token_groups`.
+std::vector<std::string> MembershipsOf(const UserSet& users, std::string_view principal,
+                                       std::span<const std::string> token_groups);
 
 }  // namespace conclave
 

@@ -59,6 +59,8 @@ v1::MetadataBackup BackupOf(const MetadataImage& image) {
   for (const auto& [name, user] : security.users->users()) *backup.add_users() = user;
   for (v1::Acl& acl : security.acls->ToList()) *backup.add_acls() = std::move(acl);
   for (v1::Quota& quota : security.quotas->ToList()) *backup.add_quotas() = std::move(quota);
+  for (v1::RevokedCertificate& certificate : security.revocations->ToList())
+    *backup.add_revoked_certificates() = std::move(certificate);
   backup.set_next_producer_id(image.next_producer_id().value());
   *backup.mutable_topics_to_purge() = image.bucket().record().topics_to_purge();
   return backup;

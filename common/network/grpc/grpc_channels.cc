@@ -90,6 +90,8 @@ bool Channels::UsesTls(const std::string& endpoint) {
 
 void Channels::AddHeaders(Route::Kind kind, grpc::ClientContext& context) const {
   AddPrintableHeader(context, kClientIdMetadata, security_.client_id);
+  if (security_.forwarded_for)
+    AddPrintableHeader(context, kForwardedForMetadata, security_.forwarded_for());
   if (kind == Route::Kind::kPlainUntilTls) context.AddMetadata(kPrefersTlsMetadata, "1");
   if (kind == Route::Kind::kTls && security_.authorization) {
     AddPrintableHeader(context, kAuthorizationMetadata, security_.authorization());

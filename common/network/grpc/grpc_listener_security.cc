@@ -104,7 +104,8 @@ absl::StatusOr<PeerProof> ListenerSecurity::ProofOf(grpc::ServerContext& context
   }
   PeerProof proof{.authorization = HeaderOf(context, kAuthorizationMetadata),
                   .client_id = HeaderOf(context, kClientIdMetadata),
-                  .library = LibraryOf(context)};
+                  .library = LibraryOf(context),
+                  .forwarded_for = HeaderOf(context, kForwardedForMetadata)};
   if (!has_tls()) return proof;
   const auto connection = context.auth_context();
   proof.is_encrypted = connection != nullptr &&

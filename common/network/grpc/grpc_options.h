@@ -20,6 +20,7 @@ inline constexpr char kShardMetadata[] = "conclave-shard";
 inline constexpr char kNodeMetadata[] = "conclave-node";
 inline constexpr char kAuthorizationMetadata[] = "authorization";
 inline constexpr char kClientIdMetadata[] = "conclave-client-id";
+inline constexpr char kForwardedForMetadata[] = "conclave-forwarded-for";
 // A node sends this header when it has fallen back to plain text. A server that has TLS then
 // refuses the call, so that the node returns to TLS.
 inline constexpr char kPrefersTlsMetadata[] = "conclave-prefers-tls";

@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "common/base/types/node_name.h"
 #include "common/base/types/time.h"
@@ -36,9 +37,11 @@ struct Login {
 
   // The second principal of a user with a certificate, such as "User:CN=app,O=shop".
   std::string subject = {};
+  // The groups in the user's token, without "Group:". It is nullptr if there are none.
+  std::shared_ptr<const std::vector<std::string>> token_groups = nullptr;
 
   // The login ends when its certificate, password or token is no longer valid. Only the field that
-  // matches `proof` is set.
+  // matches `proof` is set. A forwarded login has only the id of its certificate.
   std::shared_ptr<const PeerCertificate> certificate = nullptr;
   // The stored key of the password.
   std::string password_key = {};

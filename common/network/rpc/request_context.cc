@@ -14,6 +14,11 @@ std::string SerializeCaller(const RequestContext& context) {
   caller.set_client_id(context.client_id);
   caller.set_listener(context.listener);
   caller.set_peer(context.peer);
+  caller.set_forwarded_for(context.forwarded_for);
+  if (const auto& groups = context.login.token_groups)
+    caller.mutable_token_groups()->Add(groups->begin(), groups->end());
+  if (context.login.certificate != nullptr && !context.login.node)
+    caller.set_certificate_id(context.login.certificate->id);
   return caller.SerializeAsString();
 }
 
@@ -26,6 +31,15 @@ void ParseCaller(const std::string& bytes, RequestContext& context) {
                      .proof = is_anonymous ? Login::Proof::kNone : Login::Proof::kForwarded,
                      .is_admin = caller.is_admin(),
                      .subject = std::move(*caller.mutable_subject())};
+    if (!caller.token_groups().empty()) {
+      context.login.token_groups = std::make_shared<std::vector<std::string>>(
+          caller.token_groups().begin(), caller.token_groups().end());
+    }
+    if (!caller.certificate_id().empty()) {
+      context.login.certificate =
+          std::make_shared<PeerCertificate>(PeerCertificate{.id = caller.certificate_id()});
+    }
+    context.forwarded_for = std::move(*caller.mutable_forwarded_for());
   }
   if (!caller.client_id().empty()) context.client_id = std::move(*caller.mutable_client_id());
   if (!caller.listener().empty()) context.listener = std::move(*caller.mutable_listener());

@@ -27,6 +27,9 @@ struct RequestContext {
   // The network address of the client. If a broker has forwarded the request, this is still the
   // address of the client.
   std::string peer = {};
+  // The IP address for which the client claims to act, such as the browser of a console's user. It
+  // is not authenticated, so only the audit log may use it.
+  std::string forwarded_for = {};
   // The time at which the client stops waiting.
   MonotonicTime deadline = MonotonicTime::Never();
   // Set if a broker has sent the request to a controller; see Caller.broker_history.

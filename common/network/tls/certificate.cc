@@ -4,10 +4,12 @@
 #include <glog/logging.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
+#include <openssl/sha.h>
 #include <openssl/x509v3.h>
 
 #include <ctime>
 
+#include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
 #include "common/base/bytes/printable.h"
 #include "common/base/error/error.h"
@@ -115,6 +117,21 @@ absl::Status Certificate::CheckDates(const std::string& path) const {
       v1::INVALID_CONFIG,
       absl::StrCat("the certificate in ", path, " is not valid before ",
                    CertificateTimeText(not_before()), "; check the clock of this machine"));
+}
+
+std::string Certificate::Id() const {
+  // The encoding changes the object, which other threads may be reading.
+  const OpenSslPtr<X509, X509_free> copy(X509_dup(native()));
+  unsigned char* bytes = nullptr;
+  const int size = copy == nullptr ? 0 : i2d_re_X509_tbs(copy.get(), &bytes);
+  if (size <= 0) {
+    ERR_clear_error();
+    return "";
+  }
+  std::string hash(SHA256_DIGEST_LENGTH, '\0');
+  SHA256(bytes, static_cast<size_t>(size), reinterpret_cast<unsigned char*>(hash.data()));
+  OPENSSL_free(bytes);
+  return absl::BytesToHexString(hash);
 }
 
 bool Certificate::Covers(const std::string& host) const {

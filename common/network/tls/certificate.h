@@ -36,6 +36,10 @@ class Certificate {
   WallTime not_before() const;
   WallTime not_after() const;
   bool is_authority() const;
+  // Returns the SHA-256 of the signed part in hexadecimal digits. The usual fingerprint includes
+  // the signature, and anybody can turn an ECDSA signature into another valid one. The result is
+  // empty if OpenSSL cannot encode the certificate.
+  std::string Id() const;
 
   // Returns INVALID_CONFIG, with `path` in the message, if the certificate is not valid now.
   absl::Status CheckDates(const std::string& path) const;

@@ -83,6 +83,8 @@ std::shared_ptr<const PeerCertificate> PeerVerifier::Verify(const std::string& c
   auto certificate = std::make_shared<PeerCertificate>();
   certificate->common_name = names.common_name;
   certificate->subject = KafkaSubjectOf(chain->front());
+  certificate->id = chain->front().Id();
+  if (certificate->id.empty()) return nullptr;
   auto validity = std::make_shared<Validity>(authorities_, *chain, &TlsMaterial::cluster_trust);
   if ((names.node || names.admin_of) && validity->IsValid()) {
     certificate->node = names.node;

@@ -22,6 +22,9 @@ struct ClientSecurity {
   std::function<std::string()> authorization = nullptr;
   // Sent as the header "conclave-client-id", for quotas. It must be printable ASCII.
   std::string client_id = {};
+  // A gateway sets this function. It returns the IP address of the gateway's own client, for the
+  // audit log. It is called for each call, on any thread.
+  std::function<std::string()> forwarded_for = nullptr;
 };
 
 }  // namespace conclave

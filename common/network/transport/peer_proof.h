@@ -26,6 +26,8 @@ struct PeerCertificate {
   // Returns false after a certificate of the chain has expired, or after its authority has been
   // removed from the node's files. It is cheap enough for every request.
   std::function<bool()> is_valid = [] { return true; };
+  // A revocation names the certificate by this id; see Certificate::Id().
+  std::string id = {};
 };
 
 // What a client has presented to prove who it is.
@@ -39,6 +41,8 @@ struct PeerProof {
   std::string client_id = {};
   // From the header "user-agent".
   LibraryName library = {};
+  // The header "conclave-forwarded-for". Its bytes are not checked.
+  std::string forwarded_for = {};
 };
 
 }  // namespace conclave

@@ -3,8 +3,6 @@
 #include <glog/logging.h>
 
 #include <filesystem>
-#include <fstream>
-#include <sstream>
 #include <system_error>
 #include <utility>
 
@@ -12,6 +10,9 @@
 #include "common/base/bytes/utf8.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/network/http_client/curl_client.h"
+#include "common/node/security/file_key_source.h"
+#include "common/node/security/issuer_key_source.h"
 
 namespace conclave::security {
 namespace {
@@ -42,29 +43,19 @@ constexpr Metric kLostAudit{"conclave_audit_lost_lines_total", MetricType::kCoun
                             "The number of lines that the node could not write to its audit log."};
 constexpr Metric kKeysFailing{
     "conclave_oidc_keys_failing", MetricType::kGauge,
-    "1 if the node cannot use the present oidc.keys.file and keeps the earlier keys, otherwise 0."};
-constexpr const Metric* kSecurityMetrics[] = {&kInsecure,       &kFailedLogins,   &kDenials,
-                                              &kThrottled,      &kRefusedByQuota, &kTrackedClients,
-                                              &kEvictedClients, &kLostAudit,      &kKeysFailing};
+    "1 if the node cannot fetch, read or store the keys of the OIDC provider, otherwise 0."};
+constexpr Metric kKeysRemaining{"conclave_oidc_keys_remaining_seconds", MetricType::kGauge,
+                                "The time for which the fetched keys of the OIDC provider stay "
+                                "valid without the provider. Only nodes that fetch keys have it."};
+constexpr const Metric* kSecurityMetrics[] = {
+    &kInsecure,       &kFailedLogins,   &kDenials,   &kThrottled,   &kRefusedByQuota,
+    &kTrackedClients, &kEvictedClients, &kLostAudit, &kKeysFailing, &kKeysRemaining};
 
-// Passes the file to `verifier` if its text differs from `current`, which it then replaces.
-absl::Status ReadKeys(const std::string& path, TokenVerifier& verifier, std::string& current) {
-  std::ifstream file(path);
-  std::ostringstream text;
-  text << file.rdbuf();
-  absl::Status loaded;
-  if (!file.is_open()) {
-    loaded = absl::NotFoundError("the file is missing or cannot be read");
-  } else if (current.empty() || text.str() != current) {
-    loaded = verifier.SetKeys(text.str());
-    LOG_IF(INFO, loaded.ok()) << "loaded the keys of the OIDC provider from " << path;
-  }
-  if (!loaded.ok()) {
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat("cannot use oidc.keys.file ", path, ": ", loaded.message()));
-  }
-  current = text.str();
-  return absl::OkStatus();
+std::unique_ptr<KeySource> NewKeySource(const OidcConfig& config, const std::string& data_dir,
+                                        const Clock& clock) {
+  if (!config.keys_file.empty()) return std::make_unique<FileKeySource>(config);
+  return std::make_unique<IssuerKeySource>(config, data_dir,
+                                           std::make_unique<CurlClient>(config.ca_file), clock);
 }
 
 // Removes the access of other users, because the directory has records and the hashes of passwords.
@@ -81,7 +72,7 @@ void CloseToOthers(const std::string& directory) {
 std::span<const Metric* const> SecurityMetrics() { return kSecurityMetrics; }
 
 SecurityRuntime::SecurityRuntime(const SecurityConfig& config, const NodeName& node,
-                                 const Clock& clock)
+                                 const std::string& data_dir, const Clock& clock)
     : config_(config), hashing_(clock, {.name = "passwords"}), files_(clock, {.name = "audit"}) {
   if (!config.audit_file.empty()) {
     audit_file_.emplace(config.audit_file, files_);
@@ -89,16 +80,17 @@ SecurityRuntime::SecurityRuntime(const SecurityConfig& config, const NodeName& n
         absl::StrCat(RoleName(node.role), "-", node.id), clock,
         [this](const std::string& line, bool is_change) { audit_file_->Append(line, is_change); });
   }
-  if (config.oidc) tokens_.emplace(*config.oidc);
+  if (config.oidc) keys_ = NewKeySource(*config.oidc, data_dir, clock);
   gate_ = std::make_shared<NodeGate>(NodeGate::Options{config.mode(), node.cluster_id, hashing_,
                                                        audit_ ? &*audit_ : nullptr,
-                                                       tokens_ ? &*tokens_ : nullptr});
+                                                       keys_ ? &keys_->verifier() : nullptr});
 }
 
 absl::StatusOr<std::unique_ptr<SecurityRuntime>> SecurityRuntime::Start(
     const SecurityConfig& config, const NodeName& node, const std::vector<std::string>& data_dirs,
     const Clock& clock) {
-  std::unique_ptr<SecurityRuntime> runtime(new SecurityRuntime(config, node, clock));
+  std::unique_ptr<SecurityRuntime> runtime(
+      new SecurityRuntime(config, node, data_dirs.at(0), clock));
   for (const std::string& data_dir : data_dirs) {
     if (!config.tls_dir.empty()) CloseToOthers(data_dir);
   }
@@ -106,8 +98,8 @@ absl::StatusOr<std::unique_ptr<SecurityRuntime>> SecurityRuntime::Start(
     RETURN_IF_ERROR(runtime->audit_file_->Open());
     runtime->EndPeriodLater();
   }
-  if (runtime->tokens_) {
-    RETURN_IF_ERROR(runtime->LoadKeys());
+  if (runtime->keys_) {
+    RETURN_IF_ERROR(runtime->keys_->Start());
     runtime->WatchKeys();
   }
   LOG_IF(WARNING, config.insecure)
@@ -128,22 +120,12 @@ void SecurityRuntime::Stop() {
 }
 
 absl::Status SecurityRuntime::CheckKeys(const OidcConfig& config) {
-  TokenVerifier verifier(config);
-  std::string loaded;
-  return ReadKeys(config.keys_file, verifier, loaded);
-}
-
-absl::Status SecurityRuntime::LoadKeys() {
-  return ReadKeys(config_.oidc->keys_file, *tokens_, loaded_keys_);
+  return config.keys_file.empty() ? IssuerKeySource::Check(config) : FileKeySource(config).Start();
 }
 
 void SecurityRuntime::WatchKeys() {
   files_.PostAfter(Duration::Seconds(1), [this] {
-    const absl::Status loaded = LoadKeys();
-    const MutexLock lock(mutex_);
-    LOG_IF(ERROR, !loaded.ok() && loaded != keys_problem_)
-        << loaded.message() << ". The node keeps the earlier keys";
-    keys_problem_ = loaded;
+    keys_->Poll();
     WatchKeys();
   });
 }
@@ -187,9 +169,9 @@ void SecurityRuntime::Describe(v1::NodeSecurity& security) const {
   if (config_.insecure)
     security.set_would_deny(
         static_cast<int64_t>(gate_->shared().denials - earlier_denials_.front()));
-  for (const absl::Status& problem : {keys_problem_, audit_problem}) {
-    if (!problem.ok()) security.add_file_problems(ToValidUtf8(std::string(problem.message())));
-  }
+  if (keys_) keys_->Describe(security);
+  if (!audit_problem.ok())
+    security.add_file_problems(ToValidUtf8(std::string(audit_problem.message())));
 }
 
 void SecurityRuntime::AddMetrics(MetricSamples& samples) const {
@@ -206,8 +188,11 @@ void SecurityRuntime::AddMetrics(MetricSamples& samples) const {
   samples.Add(kTrackedClients, static_cast<double>(shared.clients.size()));
   samples.Add(kEvictedClients, static_cast<double>(shared.clients.evictions()));
   samples.Add(kLostAudit, audit_file_ ? static_cast<double>(audit_file_->lost_lines()) : 0);
-  const MutexLock lock(mutex_);
-  samples.Add(kKeysFailing, keys_problem_.ok() ? 0 : 1);
+  v1::NodeSecurity keys;
+  if (keys_) keys_->Describe(keys);
+  samples.Add(kKeysFailing, keys.oidc_problem().empty() && keys.file_problems().empty() ? 0 : 1);
+  if (keys_ && config_.oidc->keys_file.empty())
+    samples.Add(kKeysRemaining, static_cast<double>(keys.oidc_keys_remaining_seconds()));
 }
 
 }  // namespace conclave::security

@@ -19,10 +19,10 @@
 #include "common/base/types/node_name.h"
 #include "common/data/config/security_config.h"
 #include "common/node/monitoring/monitoring.h"
+#include "common/node/security/key_source.h"
 #include "common/security/access/node_gate.h"
 #include "common/security/audit/audit_file.h"
 #include "common/security/audit/audit_log.h"
-#include "common/security/oidc/token_verifier.h"
 #include "conclave/v1/health.pb.h"
 
 namespace conclave::security {
@@ -33,7 +33,7 @@ namespace conclave::security {
 class SecurityRuntime {
  public:
   // Returns an error that names the file if the audit log or the keys cannot be used. With TLS, it
-  // also closes `data_dirs` to other users of the machine.
+  // also closes `data_dirs` to other users of the machine. There must be at least one.
   static absl::StatusOr<std::unique_ptr<SecurityRuntime>> Start(
       const SecurityConfig& config, const NodeName& node, const std::vector<std::string>& data_dirs,
       const Clock& clock);
@@ -52,9 +52,9 @@ class SecurityRuntime {
   void AddMetrics(MetricSamples& samples) const;
 
  private:
-  SecurityRuntime(const SecurityConfig& config, const NodeName& node, const Clock& clock);
+  SecurityRuntime(const SecurityConfig& config, const NodeName& node, const std::string& data_dir,
+                  const Clock& clock);
 
-  absl::Status LoadKeys();
   void WatchKeys();
   void EndPeriodLater();
 
@@ -63,12 +63,9 @@ class SecurityRuntime {
   ThreadExecutor files_;
   std::optional<AuditFile> audit_file_;
   std::optional<AuditLog> audit_;
-  std::optional<TokenVerifier> tokens_;
+  std::unique_ptr<KeySource> keys_;
   std::shared_ptr<NodeGate> gate_;
-  // The contents of the file whose keys are in use.
-  std::string loaded_keys_;
   mutable Mutex mutex_;
-  absl::Status keys_problem_ ABSL_GUARDED_BY(mutex_);
   // The number of denials at the end of each period of the last minute.
   std::deque<uint64_t> earlier_denials_ ABSL_GUARDED_BY(mutex_) = {0};
 };

@@ -60,12 +60,20 @@ void Authenticator::FromProof(const PeerProof& proof, const RequestContext& clie
                std::move(done));
 }
 
+absl::Status Authenticator::CheckNotRevoked(const PeerCertificate& certificate) const {
+  if (certificate.node || !shared_.policy.Get().revocations->Contains(certificate.id))
+    return absl::OkStatus();
+  return LoginFailed(absl::StrCat("the certificate ", certificate.id,
+                                  " has been revoked; ask an administrator for a new one"));
+}
+
 absl::StatusOr<Login> Authenticator::LoginOf(const PeerCertificate& certificate) const {
   if (!certificate.is_valid()) {
     return MakeError(v1::LOGIN_EXPIRED,
                      "the certificate of this connection has expired, or its authority "
                      "is not trusted any more; connect again with a new one");
   }
+  RETURN_IF_ERROR(CheckNotRevoked(certificate));
   const auto& node = certificate.node;
   const ClusterId cluster =
       node ? node->cluster_id : certificate.admin_of.value_or(shared_.cluster_id);
@@ -100,6 +108,8 @@ absl::StatusOr<Login> Authenticator::FromToken(const std::string& token, const c
       return LoginFailed("this node accepts no tokens, because it has no oidc.issuer");
     ASSIGN_OR_RETURN(const VerifiedToken verified, tokens_->Verify(token, shared_.clock.WallNow()));
     ASSIGN_OR_RETURN(Login login, UserLogin(verified.user, Login::Proof::kToken));
+    if (!verified.groups.empty())
+      login.token_groups = std::make_shared<std::vector<std::string>>(verified.groups);
     login.token_expiry = verified.expiry;
     login.is_token_key_trusted = verified.is_key_trusted;
     return login;
@@ -166,12 +176,14 @@ absl::Status Authenticator::Refuse(absl::Status why, const char* mechanism,
 absl::StatusOr<Login> Authenticator::Conclude(absl::StatusOr<Login> login, const std::string& user,
                                               const char* mechanism, const RequestContext& client) {
   if (login.ok()) {
-    shared_.Audit({.kind = AuditEvent::Kind::kLogin,
-                   .outcome = "ok",
-                   .principal = login->principal,
-                   .subject = login->subject,
-                   .method = mechanism},
-                  client);
+    shared_.Audit(
+        {.kind = AuditEvent::Kind::kLogin,
+         .outcome = "ok",
+         .principal = login->principal,
+         .subject = login->subject,
+         .certificate_id = login->certificate && !login->node ? login->certificate->id : "",
+         .method = mechanism},
+        client);
     return login;
   }
   ++shared_.failed_logins;

@@ -37,6 +37,8 @@ class Authenticator {
                  Done done);
 
   absl::StatusOr<Login> FromCertificate(const PeerProof& proof, const RequestContext& client);
+  // Returns AUTHENTICATION_FAILED if the certificate is revoked. That of a node never is.
+  absl::Status CheckNotRevoked(const PeerCertificate& certificate) const;
   absl::StatusOr<Login> FromToken(const std::string& token, const char* mechanism,
                                   const RequestContext& client);
   void FromPassword(const std::string& user, const std::string& password, const char* mechanism,

@@ -4,6 +4,7 @@
 
 #include "common/base/bytes/utf8.h"
 #include "common/base/error/error.h"
+#include "common/data/config/ip_address.h"
 #include "common/security/access/rule_guard.h"
 #include "conclave/v1/caller.pb.h"
 
@@ -18,6 +19,8 @@ void NodeGate::Admit(PeerProof proof, const std::string& caller, RequestContext 
                      Executor& executor, Admitted done) {
   context.client_id = ToValidUtf8(std::string_view(proof.client_id).substr(0, 255));
   context.library = proof.library;
+  if (!proof.forwarded_for.empty())
+    context.forwarded_for = CanonicalIpAddress(proof.forwarded_for).value_or("");
   if (shared_.mode == SecurityConfig::Mode::kOpen) {
     ParseCaller(caller, context);
     return done(std::move(context));

@@ -16,7 +16,7 @@ void PolicyStore::Publish(const SecurityMetadata& security) {
   SecurityMetadata other = security;
   const MutexLock lock(mutex_);
   if (&*other.users == &*security_.users && &*other.acls == &*security_.acls &&
-      &*other.quotas == &*security_.quotas)
+      &*other.quotas == &*security_.quotas && &*other.revocations == &*security_.revocations)
     return;
   std::swap(security_, other);
   version_.store(++last_policy_version, std::memory_order_release);

@@ -118,7 +118,8 @@ RuleGuard::RuleGuard(SecurityContext& shared, const MethodRule& rule, const Requ
               .client_id = client.client_id,
               .library = client.library,
               .listener = client.listener,
-              .peer = client.peer},
+              .peer = client.peer,
+              .forwarded_for = client.forwarded_for},
       host_(HostOfPeer(client.peer)),
       mode_(ModeFor(client, shared.mode)),
       reported_version_(shared.policy.version()) {
@@ -140,9 +141,14 @@ void RuleGuard::Refresh() {
   if (std::exchange(version_, version) == version) return;
   security_ = shared_.policy.Get();
   const Login& login = client_.login;
-  if (!login.node)
-    quota_ = security_->quotas->Find(UserOf(login), client_.client_id, rule_.access().quota(),
-                                     SubjectOf(login));
+  if (login.node) return;
+  quota_ = security_->quotas->Find(UserOf(login), client_.client_id, rule_.access().quota(),
+                                   SubjectOf(login));
+  memberships_ = MembershipsOf(
+      *security_->users, login.principal,
+      login.token_groups ? std::span(*login.token_groups) : std::span<const std::string>());
+  is_certificate_revoked_ =
+      login.certificate != nullptr && security_->revocations->Contains(login.certificate->id);
   if (login.proof != Login::Proof::kPassword) return;
   const v1::User* user = security_->users->Find(UserOf(login));
   is_password_current_ =
@@ -158,6 +164,7 @@ absl::Status RuleGuard::LoginState() {
     return MakeError(v1::LOGIN_EXPIRED,
                      absl::StrCat("the login of ", login.principal, " has ended, because ", why));
   };
+  if (is_certificate_revoked_) return ended("its certificate has been revoked");
   switch (login.proof) {
     case Login::Proof::kNone:
       return MakeError(v1::AUTHENTICATION_FAILED,
@@ -171,7 +178,7 @@ absl::Status RuleGuard::LoginState() {
       return ended("its password was changed or removed");
     case Login::Proof::kToken:
       if (login.is_token_key_trusted != nullptr && !*login.is_token_key_trusted)
-        return ended("the key that has signed its token is not in oidc.keys.file any more");
+        return ended("the key that has signed its token is not trusted any more");
       if (shared_.clock.WallNow() < login.token_expiry) break;
       return ended("its token has expired");
     case Login::Proof::kForwarded:
@@ -197,7 +204,8 @@ AclSet::Request RuleGuard::RequestFor(v1::AclOperation operation, v1::ResourceTy
           operation,
           type,
           type == v1::RESOURCE_TYPE_CLUSTER ? kClusterResource : name,
-          client_.login.subject};
+          client_.login.subject,
+          memberships_};
 }
 
 absl::Status RuleGuard::DenyByAcls(const AclSet::Request& request) {
@@ -228,6 +236,10 @@ absl::Status RuleGuard::DenyByAcls(const AclSet::Request& request) {
   if (acl && acl->principal() == client_.login.subject) {
     advice = absl::StrCat("An ACL for the subject of its certificate, ", acl->principal(),
                           ", denies it; an administrator can see it with 'conclave acl list");
+  }
+  if (acl && acl->principal().starts_with(kTokenGroupPrefix)) {
+    advice = absl::StrCat("An ACL for ", acl->principal(),
+                          " denies it; an administrator can see it with 'conclave acl list");
   }
   const char* more =
       !acl && rule_.name() == "GetMetadata"

@@ -7,6 +7,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "common/data/metadata/acl_set.h"
@@ -97,6 +98,8 @@ class RuleGuard : public CallGuard {
   uint64_t request_quota_version_ = 0;
   std::optional<QuotaSet::Limit> request_quota_;
   bool is_password_current_ = false;
+  bool is_certificate_revoked_ = false;
+  std::vector<std::string> memberships_;
   // The version at the last call of HaveAclsChanged().
   uint64_t reported_version_;
   // CheckCall() does not log the same caller again before this time.

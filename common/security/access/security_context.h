@@ -49,6 +49,7 @@ struct SecurityContext {
     if (audit == nullptr) return;
     if (event.principal.empty()) event.principal = client.login.principal;
     event.peer = client.peer;
+    event.forwarded_for = client.forwarded_for;
     event.listener = client.listener;
     event.client_id = client.client_id;
     audit->Record(event);

@@ -78,13 +78,17 @@ bool AuditLog::IsNewLogin(const AuditEvent& event) {
     logins_.clear();
     logins_since_ = clock_.Now();
   }
-  return logins_.insert(absl::StrCat(event.peer, " ", event.method, " ", event.principal)).second;
+  return logins_
+      .insert(absl::StrCat(event.peer, " ", event.method, " ", event.principal, " ",
+                           event.forwarded_for))
+      .second;
 }
 
 bool AuditLog::IsWithinLimits(const AuditEvent& event) {
   const std::string host = HostOfPeer(event.peer);
-  std::string key = absl::StrCat(host, "\n", event.principal, "\n", event.method, "\n",
-                                 event.operation, "\n", event.resource, "\n", event.reason);
+  std::string key =
+      absl::StrCat(host, "\n", event.principal, "\n", event.method, "\n", event.operation, "\n",
+                   event.resource, "\n", event.reason, "\n", event.forwarded_for);
   if (const auto known = repeated_.find(key); known != repeated_.end()) {
     ++known->second.repeats;
     return false;
@@ -128,10 +132,18 @@ void AuditLog::Write(const AuditEvent& event, int64_t count) {
                       {"event", EventName(event.kind)}};
   const std::string address = event.peer.starts_with("ipv") ? event.peer.substr(5) : event.peer;
   const std::pair<const char*, const std::string&> texts[] = {
-      {"outcome", event.outcome},     {"principal", event.principal}, {"address", address},
-      {"listener", event.listener},   {"client_id", event.client_id}, {"method", event.method},
-      {"operation", event.operation}, {"resource", event.resource},   {"reason", event.reason},
-      {"subject", event.subject}};
+      {"outcome", event.outcome},
+      {"principal", event.principal},
+      {"address", address},
+      {"listener", event.listener},
+      {"client_id", event.client_id},
+      {"method", event.method},
+      {"operation", event.operation},
+      {"resource", event.resource},
+      {"reason", event.reason},
+      {"subject", event.subject},
+      {"certificate_id", event.certificate_id},
+      {"forwarded_for", event.forwarded_for}};
   for (const auto& [name, text] : texts) {
     if (!text.empty()) line[name] = text.substr(0, kMaxTextBytes);
   }

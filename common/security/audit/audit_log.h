@@ -26,7 +26,9 @@ struct AuditEvent {
   std::string outcome = {};
   std::string principal = {};
   std::string subject = {};
+  std::string certificate_id = {};
   std::string peer = {};
+  std::string forwarded_for = {};
   std::string listener = {};
   std::string client_id = {};
   // The method of a request, or the mechanism of a login.

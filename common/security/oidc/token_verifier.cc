@@ -78,6 +78,41 @@ bool HasAudience(const Json& claims, const std::string& audience) {
                      [&](const Json& each) { return each.is_string() && each == audience; });
 }
 
+std::map<std::string, std::string> TextsOf(const Json& object) {
+  std::map<std::string, std::string> texts;
+  for (const auto& item : object.items()) {
+    if (item.value().is_string()) texts[item.key()] = item.value().get<std::string>();
+  }
+  return texts;
+}
+
+// Finds a claim by its whole name, or else by a path with dots. Returns nullptr if it is absent.
+const Json* FindClaim(const Json& claims, const std::string& name) {
+  if (claims.contains(name)) return &claims[name];
+  const size_t dot = name.find('.');
+  if (dot == std::string::npos || !claims.contains(name.substr(0, dot))) return nullptr;
+  return FindClaim(claims[name.substr(0, dot)], name.substr(dot + 1));
+}
+
+// Refuses a list that cannot be read completely, because an ACL may deny a missing group.
+absl::StatusOr<std::vector<std::string>> GroupsOf(const Json& claims, const std::string& name) {
+  std::vector<std::string> groups;
+  if (name.empty()) return groups;
+  if (FindClaim(claims, "_claim_names." + name) != nullptr) {
+    return BadToken(
+        "it only refers to the groups of the user. Let the provider put fewer groups into tokens");
+  }
+  const Json* claim = FindClaim(claims, name);
+  if (claim == nullptr) return groups;
+  // The loop treats a single text as a list with one element.
+  for (const Json& group : *claim) {
+    if (claim->is_object() || !group.is_string())
+      return BadToken(absl::StrCat("its claim ", name, " is not a list of texts"));
+    groups.push_back(group.get<std::string>());
+  }
+  return groups;
+}
+
 }  // namespace
 
 absl::Status TokenVerifier::SetKeys(std::string_view key_set) {
@@ -90,7 +125,8 @@ absl::Status TokenVerifier::SetKeys(std::string_view key_set) {
   for (const Json& entry : *list) {
     const std::string type = TextOf(entry, "kty");
     if ((type != "RSA" && type != "EC") || TextOf(entry, "use") == "enc") continue;
-    const std::string text = entry.dump();
+    // The entry comes from the network, and printing deeply nested values would overflow the stack.
+    const std::string text = Json(TextsOf(entry)).dump();
     cjose_err error;
     cjose_jwk_t* const key = cjose_jwk_import(text.data(), text.size(), &error);
     if (key == nullptr) continue;
@@ -101,9 +137,16 @@ absl::Status TokenVerifier::SetKeys(std::string_view key_set) {
       keys->push_back(std::move(imported));
   }
   if (keys->empty()) {
-    return MakeError(v1::INVALID_CONFIG,
+    return MakeError(v1::RESOURCE_NOT_FOUND,
                      "it has no EC key and no RSA key of at least 2048 bits for signatures");
   }
+  ReplaceKeys(std::move(keys));
+  return absl::OkStatus();
+}
+
+void TokenVerifier::RemoveKeys() { ReplaceKeys(std::make_shared<Keys>()); }
+
+void TokenVerifier::ReplaceKeys(std::shared_ptr<Keys> keys) {
   const MutexLock lock(mutex_);
   std::map<std::string, std::shared_ptr<std::atomic<bool>>> flags;
   for (const Key& old : keys_ == nullptr ? Keys() : *keys_) {
@@ -114,11 +157,11 @@ absl::Status TokenVerifier::SetKeys(std::string_view key_set) {
     key.is_trusted =
         flags.try_emplace(key.numbers, std::make_shared<std::atomic<bool>>(true)).first->second;
   keys_ = std::move(keys);
-  return absl::OkStatus();
 }
 
 absl::StatusOr<TokenVerifier::Key> TokenVerifier::CheckSignature(const std::string& token,
-                                                                 const std::string& header) const {
+                                                                 const std::string& header,
+                                                                 bool has_right_issuer) const {
   const Json fields = DecodePart(header);
   const std::string algorithm = TextOf(fields, "alg");
   const std::string kind = KeyKindOf(algorithm);
@@ -141,19 +184,25 @@ absl::StatusOr<TokenVerifier::Key> TokenVerifier::CheckSignature(const std::stri
     // OpenSSL would report this error to the next TLS connection of the thread.
     ERR_clear_error();
   }
-  return BadToken("none of the keys in the node's oidc.keys.file has signed it");
+  if (on_unknown_key_ && has_right_issuer) RETURN_IF_ERROR(on_unknown_key_(token));
+  // The right key may have arrived during the check.
+  lock.Lock();
+  const bool have_keys_changed = keys_ != keys;
+  lock.Unlock();
+  if (have_keys_changed) return CheckSignature(token, header, has_right_issuer);
+  return BadToken("none of the keys of the OIDC provider has signed it");
 }
 
 absl::StatusOr<VerifiedToken> TokenVerifier::Verify(const std::string& token, WallTime now) const {
   if (token.size() > kMaxTokenBytes) return BadToken("it has more than 16 KiB");
   const std::vector<std::string> parts = absl::StrSplit(token, '.');
   if (parts.size() != 3) return BadToken("it is not a signed JSON Web Token");
-  ASSIGN_OR_RETURN(const Key key, CheckSignature(token, parts[0]));
   const Json claims = DecodePart(parts[1]);
-  if (TextOf(claims, "iss") != config_.issuer)
-    return BadToken("its issuer is not the one in the node's oidc.issuer");
+  const bool has_right_issuer = TextOf(claims, "iss") == config_.issuer;
+  ASSIGN_OR_RETURN(const Key key, CheckSignature(token, parts[0], has_right_issuer));
+  if (!has_right_issuer) return BadToken("its issuer is not " + config_.issuer);
   if (!HasAudience(claims, config_.audience))
-    return BadToken("its audience is not the one in the node's oidc.audience");
+    return BadToken("its audience is not " + config_.audience);
   const double seconds = static_cast<double>(now.unix_millis()) / 1000;
   const std::optional<double> expiry = NumberOf(claims, "exp");
   if (!expiry) return BadToken("it has no time of expiry");
@@ -165,10 +214,17 @@ absl::StatusOr<VerifiedToken> TokenVerifier::Verify(const std::string& token, Wa
   }
   const std::string user = TextOf(claims, config_.user_claim);
   if (user.empty()) return BadToken(absl::StrCat("it has no claim ", config_.user_claim));
+  ASSIGN_OR_RETURN(auto groups, GroupsOf(claims, config_.groups_claim));
   return VerifiedToken{user,
                        WallTime::FromUnixMillis(
                            static_cast<int64_t>(std::min(*expiry, kLatestExpirySeconds) * 1000)),
-                       key.is_trusted};
+                       key.is_trusted, std::move(groups), TextsOf(claims)};
+}
+
+std::map<std::string, std::string> ParseTextMembers(std::string_view json) {
+  const Json parsed = Json::parse(json, nullptr, /*allow_exceptions=*/false);
+  if (!parsed.is_object()) return {};
+  return TextsOf(parsed);
 }
 
 }  // namespace conclave::security

@@ -2,6 +2,8 @@
 #define CONCLAVE_COMMON_SECURITY_OIDC_TOKEN_VERIFIER_H_
 
 #include <atomic>
+#include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -22,6 +24,9 @@ struct VerifiedToken {
   WallTime expiry;
   // Becomes false when SetKeys() removes the key that has signed the token.
   std::shared_ptr<const std::atomic<bool>> is_key_trusted;
+  std::vector<std::string> groups;
+  // The claims whose values are texts, by their names.
+  std::map<std::string, std::string> texts;
 };
 
 // Verifies the access tokens of an OpenID Connect provider: signed JSON Web Tokens (RFC 7519). It
@@ -29,10 +34,17 @@ struct VerifiedToken {
 // never uses a key or an address from a token (RFC 8725). Thread-safe.
 class TokenVerifier {
  public:
-  explicit TokenVerifier(OidcConfig config) : config_(std::move(config)) {}
+  // Is called for a token of the right issuer that no known key has signed. If it returns an error,
+  // Verify() returns that one.
+  using OnUnknownKey = std::function<absl::Status(const std::string& token)>;
 
-  // Replaces the keys by those of a JSON Web Key Set. After an error, the old keys stay.
+  explicit TokenVerifier(OidcConfig config, OnUnknownKey on_unknown_key = nullptr)
+      : config_(std::move(config)), on_unknown_key_(std::move(on_unknown_key)) {}
+
+  // Replaces the keys by those of a JSON Web Key Set. After an error, the old keys stay. The error
+  // is RESOURCE_NOT_FOUND if the set is well-formed but has no usable key.
   absl::Status SetKeys(std::string_view key_set);
+  void RemoveKeys();
 
   // Returns AUTHENTICATION_FAILED with the reason. The error contains no part of the token.
   absl::StatusOr<VerifiedToken> Verify(const std::string& token, WallTime now) const;
@@ -42,12 +54,18 @@ class TokenVerifier {
   using Keys = std::vector<Key>;
 
   // Returns the key that has signed the token.
-  absl::StatusOr<Key> CheckSignature(const std::string& token, const std::string& header) const;
+  absl::StatusOr<Key> CheckSignature(const std::string& token, const std::string& header,
+                                     bool has_right_issuer) const;
+  void ReplaceKeys(std::shared_ptr<Keys> keys);
 
   const OidcConfig config_;
+  const OnUnknownKey on_unknown_key_;
   mutable Mutex mutex_;
   std::shared_ptr<const Keys> keys_ ABSL_GUARDED_BY(mutex_);
 };
+
+// Returns the members of a JSON object whose values are texts; none if `json` is no object.
+std::map<std::string, std::string> ParseTextMembers(std::string_view json);
 
 }  // namespace conclave::security
 

@@ -325,6 +325,13 @@ class Operations : public Scenario {
     explain.set_resource_type(v1::RESOURCE_TYPE_CLUSTER);
     explain.set_operation(v1::ACL_OPERATION_ALTER);
     EXPECT_TRUE(Try(security_methods::kExplainAccess, explain).allowed());
+    Try(security_methods::kAlterRoles, v1::AlterRolesRequest());
+    v1::RevokeCertificateRequest revoke;
+    revoke.mutable_certificate()->set_id(std::string(64, 'a'));
+    Try(security_methods::kRevokeCertificate, revoke);
+    EXPECT_EQ(
+        Try(security_methods::kListRevocations, v1::ListRevocationsRequest()).certificates_size(),
+        1);
     Try(security_methods::kAlterQuotas, v1::AlterQuotasRequest());
     EXPECT_EQ(Try(security_methods::kDescribeQuotas, v1::DescribeQuotasRequest()).quotas_size(), 0);
   }

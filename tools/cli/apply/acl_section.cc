@@ -30,12 +30,6 @@ std::vector<v1::Acl> AclsNotIn(const std::vector<v1::Acl>& acls,
   return rest;
 }
 
-// Returns true if the ACL decides whether its user may change ACLs.
-bool ConcernsAdministrator(const v1::Acl& acl) {
-  return acl.resource_type() == v1::RESOURCE_TYPE_CLUSTER &&
-         (acl.operation() == v1::ACL_OPERATION_ALL || acl.operation() == v1::ACL_OPERATION_ALTER);
-}
-
 Plan::Results CreateAclsAt(AdminSession& session, const std::vector<v1::Acl>& acls) {
   v1::CreateAclsRequest request;
   request.mutable_acls()->Add(acls.begin(), acls.end());
@@ -57,7 +51,7 @@ PlannedChange ChangeOfAcl(const v1::Acl& acl, bool adds, const ApplyOptions& opt
   PlannedChange change{adds ? PlannedChange::Action::kAdd : PlannedChange::Action::kRemove, "acl",
                        ToText(acl)};
   // The controller would find this error only after the earlier changes have been made.
-  if (adds) change.error = CheckSubject(acl.principal().substr(kUserPrefix.size()));
+  if (adds) change.error = CheckSubject(UserNameIn(acl.principal()));
   if (ConcernsAdministrator(acl) && adds == acl.deny() && !options.allow_admin_removal) {
     change.error = MakeError(v1::POLICY_VIOLATION,
                              "an administrator could lose the permission to change ACLs. If you "
@@ -85,6 +79,11 @@ void AddAclRequests(std::span<const v1::Acl> acls, bool adds, const ApplyOptions
 }
 
 }  // namespace
+
+bool ConcernsAdministrator(const v1::Acl& acl) {
+  return acl.resource_type() == v1::RESOURCE_TYPE_CLUSTER &&
+         (acl.operation() == v1::ACL_OPERATION_ALL || acl.operation() == v1::ACL_OPERATION_ALTER);
+}
 
 absl::Status AclSection::Read(const FileTable& file) {
   ASSIGN_OR_RETURN(const auto tables, file.Tables(key()));

@@ -10,6 +10,9 @@
 
 namespace conclave::tools {
 
+// Returns true if the ACL decides whether its user may change ACLs.
+bool ConcernsAdministrator(const v1::Acl& acl);
+
 // All ACLs of the cluster. A plan adds ACLs before it removes any, so that a client whose ACL is
 // replaced keeps its permission.
 class AclSection : public Section {

@@ -17,6 +17,8 @@ namespace {
 constexpr std::pair<const char*, std::vector<std::string> AclOptions::*> kAclLists[] = {
     {"user", &AclOptions::users},
     {"principal", &AclOptions::principals},
+    {"role", &AclOptions::roles},
+    {"token-group", &AclOptions::token_groups},
     {"host", &AclOptions::hosts},
     {"operation", &AclOptions::operations},
     {"topic", &AclOptions::topics},
@@ -38,6 +40,12 @@ std::string NameProblem(const AclOptions& options) {
   for (const std::string& user : options.users) {
     const std::string problem = UserName(/*is_for_acls=*/true).check(user);
     if (!problem.empty()) return absl::StrCat("user \"", user, "\": ", problem);
+  }
+  for (const auto* names : {&options.roles, &options.token_groups}) {
+    for (const std::string& name : *names) {
+      const std::string problem = RoleOrGroupName().check(name);
+      if (!problem.empty()) return absl::StrCat("\"", name, "\": ", problem);
+    }
   }
   for (const auto* names : {&options.topics, &options.topic_prefixes}) {
     for (const std::string& name : *names) {
@@ -110,7 +118,7 @@ absl::StatusOr<std::vector<v1::Acl>> ReadExactForm(const FileTable& table) {
 }
 
 std::string UsualFormLines(const v1::Acl& acl) {
-  const std::string user = acl.principal().substr(acl.principal().find(':') + 1);
+  const std::string user(UserNameIn(acl.principal()));
   const bool is_plain =
       user.find(',') == std::string::npos && UserName(/*is_for_acls=*/true).check(user).empty();
   const std::string who =

@@ -139,13 +139,14 @@ void AddApplyCommand(Command& app, const Globals& globals, Run& run) {
   command->AddFlag("--allow-deletion", arguments->options.allow_deletion,
                    "Allow settings that can delete records, such as a shorter retention or another "
                    "cleanup.policy");
-  command->AddFlag("--allow-admin-removal", arguments->options.allow_admin_removal,
-                   "Allow changes of ACLs that take the permission to alter the cluster from a "
-                   "user");
+  command->AddFlag(
+      "--allow-admin-removal", arguments->options.allow_admin_removal,
+      "Allow changes of ACLs and roles that take the permission to alter the cluster from a "
+      "user");
   command->Footer(
       "The command checks all changes before it makes the first one. It resets the settings of a "
       "topic that the file lacks.\nIf the file has ACLs, the command removes all other ACLs. The "
-      "same is true for quotas.\nSee docs/topics-as-code.md.");
+      "same is true for quotas and roles.\nSee docs/topics-as-code.md.");
   command->OnParsed([&globals, &run, arguments] {
     run = [&globals, arguments] { return ApplyFile(globals, *arguments); };
   });

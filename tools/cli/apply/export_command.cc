@@ -45,7 +45,7 @@ int ExportCluster(const Globals& globals, AdminSession& session,
 
 void AddExportCommand(Command& app, const Globals& globals, Run& run) {
   Command* command = app.AddCommand(
-      "export", "Print the topics, settings, quotas and ACLs as one TOML file for 'apply'");
+      "export", "Print the topics, settings, quotas, roles and ACLs as one TOML file for 'apply'");
   auto only = std::make_shared<std::vector<std::string>>();
   command->AddOption("--only", *only, "Print only these sections, separated by commas")
       ->OneValuePerUse()

@@ -13,6 +13,7 @@
 #include "tools/cli/base/option_checks.h"
 #include "tools/cli/cert/certificate_listing.h"
 #include "tools/cli/cert/commands.h"
+#include "tools/cli/cert/revocation_commands.h"
 #include "tools/cli/security/user_name.h"
 #include "tools/node/prepared_cluster.h"
 
@@ -306,7 +307,8 @@ class CertCommands {
 }  // namespace
 
 void AddCertCommands(Command& app, const Globals& globals, Run& run) {
-  Command* group = app.AddGroup("cert", "Create and renew the TLS certificates of a cluster");
+  Command* group =
+      app.AddGroup("cert", "Create, renew and revoke the TLS certificates of a cluster");
   group->Footer(
       "'conclave cluster prepare' creates all certificates of a new cluster. By hand, with "
       "one\n'cert node' for each broker and each controller:\n"
@@ -322,6 +324,7 @@ void AddCertCommands(Command& app, const Globals& globals, Run& run) {
   commands.AddRenew();
   commands.AddTrust();
   commands.AddShow();
+  AddRevocationCommands(*group, globals, run);
 }
 
 }  // namespace conclave::tools

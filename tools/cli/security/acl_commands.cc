@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <functional>
 #include <iostream>
 #include <memory>
 #include <set>
@@ -72,7 +73,15 @@ absl::StatusOr<Acls> FindAcls(AdminSession& session, const std::vector<v1::AclFi
   return acls;
 }
 
-int ListAcls(const Globals& globals, AdminSession& session, const AclOptions& options) {
+int ListAcls(const Globals& globals, AdminSession& session, AclOptions options) {
+  if (!options.users.empty()) {
+    const auto all = session.Call(&client::AdminClient::DescribeUsers, v1::DescribeUsersRequest());
+    if (!all.ok()) return Report(all.status());
+    for (const v1::User& user : all->users()) {
+      if (std::ranges::count(options.users, user.name()) > 0)
+        options.roles.insert(options.roles.end(), user.roles().begin(), user.roles().end());
+    }
+  }
   const auto acls = FindAcls(session, options.ToFilters(/*also_wider=*/true));
   if (!acls.ok()) return Report(acls.status());
   PrintAcls(globals, "PRINCIPAL", *acls);
@@ -156,12 +165,14 @@ void PrintExplanation(const v1::Acl& asked, const v1::ExplainAccessResponse& ans
             << Printable(CommandToAllow(asked, answer)) << "\n";
 }
 
-int ExplainAccess(const Globals& globals, AdminSession& session, const Acls& requests) {
+int ExplainAccess(const Globals& globals, AdminSession& session, const Acls& requests,
+                  const std::vector<std::string>& token_groups) {
   bool allowed = true;
   Json decisions = Json::Array();
   for (const v1::Acl& asked : requests) {
     v1::ExplainAccessRequest request;
     request.set_principal(asked.principal());
+    request.mutable_token_groups()->Add(token_groups.begin(), token_groups.end());
     if (asked.host() != "*") request.set_host(asked.host());
     request.set_resource_type(asked.resource_type());
     request.set_name(asked.name());
@@ -204,7 +215,13 @@ ValueCheck NoPartialWildcard(bool is_prefix) {
 void AddResourceOptions(Command& command, AclOptions& options, bool with_prefixes) {
   AddNames(command, "--user", options.users, "Name of the user; '*' for all users")
       ->Check(UserName(/*is_for_acls=*/true));
-  AddNames(command, "--principal", options.principals, "The user in Kafka's form, User:NAME");
+  AddNames(command, "--principal", options.principals,
+           "A principal in Kafka's form: User:NAME, Role:NAME or Group:NAME");
+  AddNames(command, "--role", options.roles, "Name of a role; see 'conclave user add-role'")
+      ->Check(RoleOrGroupName());
+  AddNames(command, "--token-group", options.token_groups,
+           "Name of a group of users in OIDC tokens")
+      ->Check(RoleOrGroupName());
   Option* topic =
       AddNames(command, "--topic", options.topics, "Name of a topic; '*' for all topics")
           ->Suggest(Suggestion::kTopics);
@@ -253,12 +270,22 @@ std::vector<Option*> AddPermissionOptions(Command& command, AclOptions& options)
 
 // Returns the function that runs `use` with the ACLs that the options name.
 Run WithAcls(const Globals& globals, const AclOptions& options,
-             int (*use)(const Globals&, AdminSession&, const Acls&)) {
+             std::function<int(const Globals&, AdminSession&, const Acls&)> use) {
   auto acls = options.ToAcls();
   if (!acls.ok()) throw WrongUsage(std::string(acls.status().message()));
   return [&globals, acls = *std::move(acls), use] {
     return WithSession(globals, [&](AdminSession& session) { return use(globals, session, acls); });
   };
+}
+
+// If the options name a user, their groups are those in the token of that user.
+Run ExplainRun(const Globals& globals, AclOptions options) {
+  std::vector<std::string> groups;
+  if (!options.users.empty()) groups.swap(options.token_groups);
+  return WithAcls(globals, options,
+                  [groups](const Globals& all, AdminSession& session, const Acls& requests) {
+                    return ExplainAccess(all, session, requests, groups);
+                  });
 }
 
 void AddRemoveAclsCommand(Command& group, const std::shared_ptr<AclArguments>& arguments,
@@ -328,9 +355,10 @@ void AddAclCommands(Command& app, const Globals& globals, Run& run) {
   AddOperationOption(*explain, options)->Required();
   AddNames(*explain, "--host", options.hosts,
            "IP address of the client. Without it, only the ACLs for all addresses count");
-  explain->Footer("A user who logs in with an administrator's certificate needs no ACLs.");
-  explain->OnParsed(
-      [&globals, &run, arguments] { run = WithAcls(globals, arguments->options, ExplainAccess); });
+  explain->Footer(
+      "The answer includes the roles of the user. Add --token-group for each group in its "
+      "token.\nA user who logs in with an administrator's certificate needs no ACLs.");
+  explain->OnParsed([&globals, &run, arguments] { run = ExplainRun(globals, arguments->options); });
 }
 
 }  // namespace conclave::tools

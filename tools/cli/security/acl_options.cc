@@ -73,6 +73,8 @@ std::vector<v1::Acl> ResourcesOf(const AclOptions& options) {
 Words PrincipalsOf(const AclOptions& options) {
   Words principals = options.principals;
   for (const std::string& user : options.users) principals.push_back("User:" + user);
+  for (const std::string& role : options.roles) principals.push_back("Role:" + role);
+  for (const std::string& group : options.token_groups) principals.push_back("Group:" + group);
   return principals;
 }
 
@@ -132,12 +134,14 @@ absl::StatusOr<std::vector<v1::Acl>> PermissionsOf(const AclOptions& options) {
 
 // A list with commas would become one name that matches nothing, which is dangerous with --deny.
 absl::Status CheckSingleNames(const AclOptions& options) {
-  for (const Words* names : {&options.users, &options.topics, &options.topic_prefixes}) {
+  for (const Words* names : {&options.users, &options.roles, &options.token_groups, &options.topics,
+                             &options.topic_prefixes}) {
+    const bool is_topic = names == &options.topics || names == &options.topic_prefixes;
     for (const std::string& name : *names) {
       if (name.find(',') == std::string::npos) continue;
-      return WrongOptions(absl::StrCat(
-          "\"", name, "\" has a comma; repeat the option for each name",
-          names == &options.users ? ". If the comma is part of the name, use --principal" : ""));
+      return WrongOptions(
+          absl::StrCat("\"", name, "\" has a comma; repeat the option for each name",
+                       !is_topic ? ". If the comma is part of the name, use --principal" : ""));
     }
   }
   return absl::OkStatus();
@@ -146,7 +150,8 @@ absl::Status CheckSingleNames(const AclOptions& options) {
 }  // namespace
 
 absl::StatusOr<std::vector<v1::Acl>> AclOptions::ToAcls() const {
-  if (PrincipalsOf(*this).empty()) return WrongOptions("name a user with --user");
+  if (PrincipalsOf(*this).empty())
+    return WrongOptions("name a user with --user, or use --role or --token-group");
   RETURN_IF_ERROR(CheckSingleNames(*this));
   ASSIGN_OR_RETURN(const auto permissions, PermissionsOf(*this));
   std::vector<v1::Acl> acls;

@@ -14,6 +14,9 @@ struct AclOptions {
   // Names without "User:".
   std::vector<std::string> users = {};
   std::vector<std::string> principals = {};
+  // Names without "Role:" and "Group:".
+  std::vector<std::string> roles = {};
+  std::vector<std::string> token_groups = {};
   // Empty: all hosts.
   std::vector<std::string> hosts = {};
   bool deny = false;

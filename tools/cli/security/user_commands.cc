@@ -30,6 +30,7 @@ struct UserArguments {
   std::string name;
   std::string password_file;
   std::string generated_file;
+  std::string role;
 };
 
 absl::Status ChangeUser(AdminSession& session, v1::UserChange change) {
@@ -125,6 +126,25 @@ int RemoveUser(const Globals& globals, const std::string& name) {
   });
 }
 
+int ChangeRole(const Globals& globals, const UserArguments& arguments, bool remove) {
+  return WithSession(globals, [&](AdminSession& session) -> int {
+    v1::AlterRolesRequest request;
+    v1::RoleChange& change = *request.add_changes();
+    change.set_user(arguments.name);
+    change.set_role(arguments.role);
+    change.set_remove(remove);
+    const auto response = session.Call(&client::AdminClient::AlterRoles, std::move(request));
+    if (!response.ok()) return Report(response.status());
+    if (globals.json()) {
+      PrintJson({{"name", arguments.name}, {"role", arguments.role}, {"removed", remove}});
+    } else {
+      std::cout << "user " << arguments.name << (remove ? " no longer has" : " has") << " the role "
+                << arguments.role << std::endl;
+    }
+    return kDone;
+  });
+}
+
 int ListUsers(const Globals& globals) {
   return WithSession(globals, [&](AdminSession& session) -> int {
     const auto response =
@@ -140,13 +160,16 @@ int ListUsers(const Globals& globals) {
       std::ranges::sort(names);
       Json mechanisms = Json::Array();
       for (const std::string& name : names) mechanisms.Add(name);
-      users.Add({{"name", user.name()}, {"mechanisms", mechanisms}});
-      rows.push_back({user.name(), absl::StrJoin(names, ",")});
+      Json roles = Json::Array();
+      for (const std::string& role : user.roles()) roles.Add(role);
+      users.Add({{"name", user.name()}, {"mechanisms", mechanisms}, {"roles", roles}});
+      rows.push_back({user.name(), absl::StrJoin(names, ","),
+                      user.roles().empty() ? "-" : absl::StrJoin(user.roles(), ",")});
     }
     if (globals.json()) {
       PrintJson({{"users", users}});
     } else {
-      PrintTable({"USER", "MECHANISMS"}, rows);
+      PrintTable({"USER", "MECHANISMS", "ROLES"}, rows);
     }
     return kDone;
   });
@@ -184,10 +207,22 @@ void AddUserCommands(Command& app, const Globals& globals, Run& run) {
       run = [&globals, arguments, is_new] { return SetPassword(globals, *arguments, is_new); };
     });
   }
-  add("remove", "Remove the password of a user, and end its open logins. Its ACLs stay")
+  add("remove",
+      "Remove the password and the roles of a user, and end its open logins. Its ACLs stay")
       ->OnParsed([&globals, &run, arguments] {
         run = [&globals, arguments] { return RemoveUser(globals, arguments->name); };
       });
+  for (const bool remove : {false, true}) {
+    Command* command =
+        remove ? add("remove-role", "Take a role away from a user")
+               : add("add-role", "Give a user the ACLs of a role; see 'acl add --role'");
+    command->AddOption("role", arguments->role, "Name of the role")
+        ->Required()
+        ->Check(RoleOrGroupName());
+    command->OnParsed([&globals, &run, arguments, remove] {
+      run = [&globals, arguments, remove] { return ChangeRole(globals, *arguments, remove); };
+    });
+  }
   group->AddCommand("list", "List the users who have a password")->OnParsed([&globals, &run] {
     run = [&globals] { return ListUsers(globals); };
   });

@@ -19,6 +19,16 @@ inline ValueCheck UserName(bool is_for_acls = false) {
   }};
 }
 
+// Accepts the name of a role or of a group of tokens, without "Role:" or "Group:".
+inline ValueCheck RoleOrGroupName() {
+  return {[](const std::string& text) -> std::string {
+    if (text.starts_with(kRolePrefix) || text.starts_with(kTokenGroupPrefix))
+      return "write the name without \"Role:\" or \"Group:\"";
+    if (text.starts_with(' ') || text.ends_with(' ')) return "the name begins or ends with a space";
+    return std::string(CheckRoleName(text).message());
+  }};
+}
+
 }  // namespace conclave::tools
 
 #endif  // CONCLAVE_TOOLS_CLI_SECURITY_USER_NAME_H_

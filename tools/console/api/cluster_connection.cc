@@ -28,7 +28,21 @@ ClusterConnection::Clients::Clients(std::vector<std::string> known_addresses,
              runtime.executor()) {}
 
 ClusterConnection::ClusterConnection(const client::ClientConfig& config)
-    : runtime_(config), clients_(std::make_shared<Clients>(config.bootstrap, runtime_)) {}
+    : runtime_(WithBrowserAddress(config)),
+      clients_(std::make_shared<Clients>(config.bootstrap, runtime_)) {}
+
+client::ClientConfig ClusterConnection::WithBrowserAddress(client::ClientConfig config) {
+  config.forwarded_for = [this] {
+    const MutexLock lock(address_mutex_);
+    return browser_address_;
+  };
+  return config;
+}
+
+void ClusterConnection::SetBrowserAddress(std::string address) {
+  const MutexLock lock(address_mutex_);
+  browser_address_ = std::move(address);
+}
 
 std::shared_ptr<ClusterConnection::Clients> ClusterConnection::clients() {
   const MutexLock lock(mutex_);

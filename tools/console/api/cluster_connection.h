@@ -45,6 +45,8 @@ class ClusterConnection {
   std::shared_ptr<client::AdminClient> reader();
   std::shared_ptr<client::AdminClient> changer();
   TimestampCache& timestamps() { return timestamps_; }
+  // Sets the IP address that later requests report to the audit log.
+  void SetBrowserAddress(std::string address);
 
   // Returns the active brokers and these topics, as one broker knows them.
   absl::StatusOr<Metadata> MetadataOf(const std::vector<std::string>& topics);
@@ -112,6 +114,11 @@ class ClusterConnection {
   void LearnBrokers(const v1::GetMetadataResponse& metadata);
   std::shared_ptr<Clients> clients();
 
+  client::ClientConfig WithBrowserAddress(client::ClientConfig config);
+
+  // The threads of the runtime read the address, so it must be destroyed after them.
+  Mutex address_mutex_;
+  std::string browser_address_ ABSL_GUARDED_BY(address_mutex_);
   client::ClientRuntime runtime_;
   TimestampCache timestamps_;
 

@@ -165,6 +165,7 @@ const std::map<std::string, ApiMethod>& ApiMethods() {
       {"DescribeUsers", From(kRead, &AdminClient::DescribeUsers)},
       {"SetPassword", From(kChange, &SetPassword)},
       {"AlterUsers", From(kChange, &AdminClient::AlterUsers)},
+      {"AlterRoles", From(kChange, &AdminClient::AlterRoles)},
       {"DescribeAcls", From(kRead, &AdminClient::DescribeAcls)},
       {"CreateAcls", From(kChange, &AdminClient::CreateAcls)},
       {"DeleteAcls", From(kChange, &AdminClient::DeleteAcls)},

@@ -9,6 +9,7 @@ import { useEffect, useState } from "react";
 import { createRoot } from "react-dom/client";
 import { ApiError, call, SESSION_ENDED, toApiError } from "./data/api";
 import type { SessionState } from "./data/messages";
+import { finishSignOn, isBackFromProvider } from "./data/sign_on";
 import { Source } from "./data/source";
 import { Frame } from "./frame/frame";
 import { Login } from "./frame/login";
@@ -18,9 +19,13 @@ import { ErrorNotice, SessionContext } from "./parts/basics";
 function App() {
   const [session, setSession] = useState<SessionState>();
   const [error, setError] = useState<ApiError>();
-  useEffect(() => void call<SessionState>("GetSession").then(setSession, (thrown) => setError(toApiError(thrown))), []);
+  useEffect(() => {
+    const fail = (thrown: unknown) => setError(toApiError(thrown));
+    const signOn: Promise<unknown> = isBackFromProvider() ? finishSignOn().catch(fail) : Promise.resolve();
+    signOn.then(() => call<SessionState>("GetSession")).then(setSession, fail);
+  }, []);
   if (!session) return <main className="login">{error && <ErrorNotice error={error} />}</main>;
-  if (!session.isReady) return <Login onLogin={setSession} />;
+  if (!session.isReady) return <Login hasSignOn={session.hasSignOn} signOnError={error} onLogin={setSession} />;
   return (
     <SessionContext.Provider value={session}>
       <Frame>

@@ -5,11 +5,12 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "common/base/bytes/printable.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/metrics/process_metrics.h"
-#include "common/data/config/ip_address.h"
 #include "common/data/feature/release.h"
+#include "common/network/http_client/curl_client.h"
 #include "common/network/sockets/listening_sockets.h"
 #include "common/network/tls/tls_files.h"
 #include "common/network/tls/tls_material.h"
@@ -20,6 +21,7 @@
 #include "tools/console/api/cluster_connection.h"
 #include "tools/console/api/message_json.h"
 #include "tools/console/api/methods.h"
+#include "tools/console/server/browser_address.h"
 #include "tools/console/server/login.h"
 #include "tools/console/server/responses.h"
 #include "tools/console/server/session_cookie.h"
@@ -54,6 +56,24 @@ absl::Status CheckProtection(const ConsoleOptions& options) {
   return absl::OkStatus();
 }
 
+absl::Status CheckSignOn(const ConsoleOptions& options) {
+  const SignOnOptions& sign_on = options.sign_on;
+  if (sign_on.issuer.empty()) return absl::OkStatus();
+  if (!options.cluster.UsesTls()) {
+    return MakeError(v1::INVALID_CONFIG,
+                     "--oidc-issuer needs a cluster with logins. Give the cluster's ca.file with "
+                     "--client-config");
+  }
+  if (!sign_on.ca_file.empty()) RETURN_IF_ERROR(Certificate::ReadAll(sign_on.ca_file).status());
+  return security::CheckIssuerUrl(sign_on.issuer);
+}
+
+// The request must have passed RequestCheck::CheckHost().
+std::string RedirectUriFor(const HttpRequest& request) {
+  return absl::StrCat(request.proof.is_encrypted ? "https://" : "http://", request.Header("host"),
+                      "/oidc/callback");
+}
+
 RequestCheck CheckFor(const ConsoleOptions& options, const std::shared_ptr<TlsFiles>& tls) {
   std::vector<std::string> names = options.host_names;
   if (!IsWildcard(options.listen)) names.push_back(options.listen.host);
@@ -70,6 +90,7 @@ void Send(const HttpServer::Respond& respond, HttpResponse response) {
 
 absl::StatusOr<std::unique_ptr<ConsoleServer>> ConsoleServer::Start(ConsoleOptions options) {
   RETURN_IF_ERROR(CheckProtection(options));
+  RETURN_IF_ERROR(CheckSignOn(options));
   std::shared_ptr<TlsFiles> tls;
   if (!options.tls_dir.empty()) {
     TlsPaths paths = TlsPaths::InDirectory(options.tls_dir);
@@ -90,6 +111,10 @@ ConsoleServer::ConsoleServer(ConsoleOptions options, std::shared_ptr<TlsFiles> t
       tls_(std::move(tls)),
       is_beyond_loopback_(IsBeyondLoopback(options_.listen)),
       check_(CheckFor(options_, tls_)) {
+  if (!options_.sign_on.issuer.empty()) {
+    sign_on_ = std::make_unique<SingleSignOn>(
+        options_.sign_on, std::make_unique<CurlClient>(options_.sign_on.ca_file), clock_);
+  }
   if (options_.cluster.UsesTls()) return;
   const client::ClientConfig config = {.bootstrap = options_.cluster.bootstrap,
                                        .client_id = security::kConsoleClientId};
@@ -99,6 +124,7 @@ ConsoleServer::ConsoleServer(ConsoleOptions options, std::shared_ptr<TlsFiles> t
 
 ConsoleServer::~ConsoleServer() {
   logins_.Stop();
+  sign_ons_.Stop();
   calls_.Stop();
   large_calls_.Stop();
   http_.reset();
@@ -117,7 +143,7 @@ void ConsoleServer::Handle(const HttpRequest& request, HttpServer::Respond respo
   // Probes use the address of the machine, which is none of the console's names.
   if (request.path == "/livez") return Send(respond, {200, "ok\n"});
   if (request.path == "/metrics") {
-    return AnswerOnThread(logins_, HostOfPeer(request.peer), respond,
+    return AnswerOnThread(logins_, AddressOf(request), respond,
                           [this, request] { return MetricsResponse(MetricsFor(request)); });
   }
   if (const absl::Status host = check_.CheckHost(request); !host.ok())
@@ -131,8 +157,16 @@ void ConsoleServer::HandleApi(const HttpRequest& request, HttpServer::Respond re
   if (const absl::Status origin = check_.CheckOrigin(request); !origin.ok())
     return Send(respond, ErrorResponse(origin));
   if (request.path == "/api/LogIn" && shared_session_ == nullptr) {
-    return AnswerOnThread(logins_, HostOfPeer(request.peer), respond,
+    return AnswerOnThread(logins_, AddressOf(request), respond,
                           [this, request] { return AnswerLogin(request); });
+  }
+  if (request.path == "/api/BeginSignOn" && sign_on_ != nullptr) {
+    return AnswerOnThread(sign_ons_, AddressOf(request), respond,
+                          [this, request] { return BeginSignOn(request); });
+  }
+  if (request.path == "/api/FinishSignOn" && sign_on_ != nullptr) {
+    return AnswerOnThread(sign_ons_, AddressOf(request), respond,
+                          [this, request] { return FinishSignOn(request); });
   }
   const auto session =
       shared_session_ != nullptr
@@ -167,19 +201,18 @@ void ConsoleServer::AnswerOnThread(RequestThreads& threads, const std::string& c
 
 absl::StatusOr<std::shared_ptr<ClusterConnection>> ConsoleServer::LogInWithLimit(
     const HttpRequest& request, const v1::console::LoginRequest& login, bool needs_proof) {
-  const std::string host = HostOfPeer(request.peer);
+  const std::string host = AddressOf(request);
   if (absl::Status allowed = login_limit_.BeginAttempt(host, login.user(), clock_.Now());
       !allowed.ok()) {
     metrics_.CountFailedLogin();
     return allowed;
   }
-  auto cluster = LogIn(options_.cluster, login, needs_proof);
+  auto cluster = LogIn(options_.cluster, login, host, needs_proof);
   if (ErrorCodeOf(cluster.status()) != v1::AUTHENTICATION_FAILED) {
     login_limit_.Forgive(host, login.user(), clock_.Now());
     return cluster;
   }
   metrics_.CountFailedLogin();
-  // The audit logs of the brokers have only the console's address.
   LOG_EVERY_T(WARNING, 5) << "a login from " << host << " has failed";
   return cluster;
 }
@@ -213,10 +246,46 @@ HttpResponse ConsoleServer::AnswerLogin(const HttpRequest& request) {
     return ErrorResponse(parsed);
   auto cluster = LogInWithLimit(request, login, is_beyond_loopback_);
   if (!cluster.ok()) return ErrorResponse(cluster.status());
-  const auto session = sessions_.Add(login.user(), *std::move(cluster));
-  HttpResponse response = JsonResponse(StateJson(session.get(), true));
-  response.headers["Set-Cookie"] = SessionCookie(request).Set(session->id);
+  return NewSessionResponse(request,
+                            *sessions_.Add(login.user(), *std::move(cluster), login.user()));
+}
+
+HttpResponse ConsoleServer::BeginSignOn(const HttpRequest& request) {
+  const auto start = sign_on_->Begin(RedirectUriFor(request));
+  if (start.ok()) return JsonResponse(ToJson(*start));
+  LOG_EVERY_T(WARNING, 5) << "single sign-on does not work: " << start.status().message();
+  return ErrorResponse(start.status());
+}
+
+HttpResponse ConsoleServer::FinishSignOn(const HttpRequest& request) {
+  const auto log_in = [&]() -> absl::StatusOr<std::shared_ptr<const Session>> {
+    v1::console::SignOnResult result;
+    RETURN_IF_ERROR(ParseJson(request.body, result));
+    ASSIGN_OR_RETURN(const auto user, sign_on_->Finish(result, RedirectUriFor(request)));
+    v1::console::LoginRequest login;
+    login.set_token(user.token);
+    ASSIGN_OR_RETURN(auto cluster,
+                     LogIn(options_.cluster, login, AddressOf(request), is_beyond_loopback_));
+    // No user with a password has a colon in its name.
+    return sessions_.Add("oidc:" + user.id, std::move(cluster), user.display_name);
+  };
+  const auto session = log_in();
+  if (session.ok()) return NewSessionResponse(request, **session);
+  metrics_.CountFailedLogin();
+  LOG_EVERY_T(WARNING, 5) << "a single sign-on from " << AddressOf(request) << " has failed: "
+                          << Printable(std::string(session.status().message().substr(0, 300)));
+  return ErrorResponse(session.status());
+}
+
+HttpResponse ConsoleServer::NewSessionResponse(const HttpRequest& request,
+                                               const Session& session) const {
+  HttpResponse response = JsonResponse(StateJson(&session, true));
+  response.headers["Set-Cookie"] = SessionCookie(request).Set(session.id);
   return response;
+}
+
+std::string ConsoleServer::AddressOf(const HttpRequest& request) const {
+  return BrowserAddress(request, options_.trusted_proxies);
 }
 
 HttpResponse ConsoleServer::AnswerCall(const HttpRequest& request, const Session& session) {
@@ -237,6 +306,8 @@ HttpResponse ConsoleServer::AnswerCall(const HttpRequest& request, const Session
                                    "this console is read-only, because it runs with --read-only; "
                                    "use the conclave command for changes"));
   }
+  // All browsers share one connection to a cluster without logins.
+  if (shared_session_ == nullptr) session.cluster->SetBrowserAddress(AddressOf(request));
   const MonotonicTime start = clock_.Now();
   auto response = method->second.call(*session.cluster, options_.decoder.get(), request.body);
   metrics_.CountCall(method->first, clock_.Now() - start, response.status());
@@ -246,10 +317,11 @@ HttpResponse ConsoleServer::AnswerCall(const HttpRequest& request, const Session
 std::string ConsoleServer::StateJson(const Session* session, bool with_proof) const {
   v1::console::SessionState state;
   state.set_has_logins(shared_session_ == nullptr);
+  state.set_has_sign_on(sign_on_ != nullptr);
   state.set_is_read_only(options_.is_read_only);
   if (session != nullptr) {
     state.set_is_ready(true);
-    state.set_user(session->user);
+    state.set_user(session->display_name);
     if (with_proof) state.set_proof(session->proof);
     state.set_version(ThisRelease().version);
     state.set_schema_registry(options_.schema_registry);

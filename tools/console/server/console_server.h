@@ -17,6 +17,7 @@
 #include "tools/console/server/request_check.h"
 #include "tools/console/server/request_threads.h"
 #include "tools/console/server/session_table.h"
+#include "tools/console/server/single_sign_on.h"
 #include "tools/schemas/record_decoder.h"
 
 namespace conclave::tools::console {
@@ -33,6 +34,9 @@ struct ConsoleOptions {
   // The URL of the schema registry, and the decoder that uses it. Without one, both are empty.
   std::string schema_registry = {};
   std::shared_ptr<schemas::RecordDecoder> decoder = {};
+  SignOnOptions sign_on = {};
+  // The canonical IP addresses of the proxies whose header X-Forwarded-For counts.
+  std::vector<std::string> trusted_proxies = {};
 };
 
 // Serves the page of the web console and its API. It has no permissions of its own: it calls the
@@ -64,6 +68,10 @@ class ConsoleServer {
       const HttpRequest& request, const v1::console::LoginRequest& login, bool needs_proof);
   absl::StatusOr<std::string> MetricsFor(const HttpRequest& request);
   HttpResponse AnswerLogin(const HttpRequest& request);
+  HttpResponse BeginSignOn(const HttpRequest& request);
+  HttpResponse FinishSignOn(const HttpRequest& request);
+  HttpResponse NewSessionResponse(const HttpRequest& request, const Session& session) const;
+  std::string AddressOf(const HttpRequest& request) const;
   HttpResponse AnswerCall(const HttpRequest& request, const Session& session);
   // `session` is nullptr before the login.
   std::string StateJson(const Session* session, bool with_proof) const;
@@ -76,10 +84,14 @@ class ConsoleServer {
   SessionTable sessions_{clock_};
   LoginLimit login_limit_;
   ConsoleMetrics metrics_;
+  // It is nullptr if the console has no single sign-on.
+  std::unique_ptr<SingleSignOn> sign_on_;
   // The session of everybody if the cluster has no logins. Otherwise it is nullptr.
   std::shared_ptr<const Session> shared_session_;
   // Logins have their own limits, so that strangers cannot use up the threads of users.
   RequestThreads logins_{32, 4};
+  // An OIDC provider that hangs must not delay logins with passwords.
+  RequestThreads sign_ons_{32, 4};
   RequestThreads calls_{256, 48};
   // A request with thousands of items needs much memory.
   RequestThreads large_calls_{6, 3};

@@ -39,6 +39,7 @@ absl::Status CheckRefusesStrangers(const client::ClientConfig& anonymous,
 
 absl::StatusOr<std::shared_ptr<ClusterConnection>> LogIn(const client::ClientConfig& cluster,
                                                          const v1::console::LoginRequest& login,
+                                                         const std::string& browser_address,
                                                          bool needs_proof) {
   const bool has_token = !login.token().empty();
   if (login.user().empty() != has_token || login.password().empty() != has_token ||
@@ -58,6 +59,7 @@ absl::StatusOr<std::shared_ptr<ClusterConnection>> LogIn(const client::ClientCon
   RETURN_IF_ERROR(client::LoadCredentials(config).status());
   const auto connection = std::make_shared<ClusterConnection>(config);
   RETURN_IF_ERROR(connection->status());
+  connection->SetBrowserAddress(browser_address);
   ASSIGN_OR_RETURN(const auto metadata, connection->MetadataOf({}));
   if (needs_proof) RETURN_IF_ERROR(CheckRefusesStrangers(anonymous, *metadata));
   return connection;

@@ -19,6 +19,7 @@ class ClusterConnection;
 // version 0.2.0, such a broker does not enforce the permissions of the console's users.
 absl::StatusOr<std::shared_ptr<ClusterConnection>> LogIn(const client::ClientConfig& cluster,
                                                          const v1::console::LoginRequest& login,
+                                                         const std::string& browser_address,
                                                          bool needs_proof);
 
 // Returns the login in a header Authorization with the scheme Basic (RFC 7617) or Bearer (RFC

@@ -13,10 +13,11 @@ namespace conclave::tools::console {
 // after they have released the mutex.
 
 std::shared_ptr<const Session> SessionTable::Add(std::string user,
-                                                 std::shared_ptr<ClusterConnection> cluster) {
+                                                 std::shared_ptr<ClusterConnection> cluster,
+                                                 std::string display_name) {
   const auto secret = [] { return absl::BytesToHexString(security::SecretRandomBytes(32)); };
   const auto session = std::make_shared<const Session>(
-      Session{std::move(user), std::move(cluster), secret(), secret()});
+      Session{std::move(user), std::move(cluster), secret(), secret(), std::move(display_name)});
   Entries::node_type removed;
   const MutexLock lock(mutex_);
   if (entries_.size() >= kMaxSessions) removed = entries_.extract(ChooseVictim());

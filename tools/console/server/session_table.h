@@ -16,13 +16,14 @@ class ClusterConnection;
 
 // The login of one browser.
 struct Session {
-  // Empty after a login with a token.
+  // The limits of the console count by this name. It is empty after a login with a pasted token.
   std::string user;
   std::shared_ptr<ClusterConnection> cluster;
   // A request needs both secrets. The id is a cookie, which scripts cannot read. The proof is a
   // header, because a browser also sends a cookie to the other ports of a host.
   std::string id = {};
   std::string proof = {};
+  std::string display_name = {};
 };
 
 // The sessions of the console. They exist only in memory. Thread-safe; the clock must outlive it.
@@ -37,7 +38,8 @@ class SessionTable {
 
   // Adds a session with new secrets. If the table is full, it first removes the longest idle
   // session of the user who has the most. One user therefore cannot end the sessions of all others.
-  std::shared_ptr<const Session> Add(std::string user, std::shared_ptr<ClusterConnection> cluster);
+  std::shared_ptr<const Session> Add(std::string user, std::shared_ptr<ClusterConnection> cluster,
+                                     std::string display_name = "");
   // Returns nullptr unless both secrets belong to a session that has not expired. It never waits.
   std::shared_ptr<const Session> Find(const std::string& id, const std::string& proof);
   void Remove(const std::string& id);

@@ -34,7 +34,7 @@ async function createAcls(acls: Acl[]) {
 }
 
 /** Creates the same ACLs as the options --consumer and --producer of `conclave acl add`. */
-function RoleForm({ isConsumer, principal, close, children }: FormProps & { isConsumer: boolean }) {
+function PurposeForm({ isConsumer, principal, close, children }: FormProps & { isConsumer: boolean }) {
   const [topic, setTopic] = useState("");
   const [group, setGroup] = useState("");
   const allow = (type: string, name: string, operations: string[]) =>
@@ -162,7 +162,7 @@ function OperationsForm({ principal, close, children }: FormProps) {
 export function AddAclsDialog({ firstUser, close }: { firstUser: string; close: () => void }) {
   const [user, setUser] = useState(firstUser);
   const [purpose, setPurpose] = useState("consumer");
-  const form = { principal: `User:${user.replace(/^User:/, "")}`, close };
+  const form = { principal: /^(User|Role|Group):/.test(user) ? user : `User:${user}`, close };
   // The choice is the first field, so it keeps the focus when it replaces the form.
   const common = (
     <div className="fields">
@@ -173,7 +173,7 @@ export function AddAclsDialog({ firstUser, close }: { firstUser: string; close: 
           <option value="other">Choose the operations</option>
         </select>
       </Field>
-      <Field label="User" hint="* stands for all users.">
+      <Field label="User" hint="* stands for all users. Write Role:NAME or Group:NAME for their members.">
         <input className="form-control" required {...bind(user, setUser)} />
       </Field>
     </div>
@@ -181,8 +181,8 @@ export function AddAclsDialog({ firstUser, close }: { firstUser: string; close: 
   return purpose === "other" ? (
     <OperationsForm {...form}>{common}</OperationsForm>
   ) : (
-    <RoleForm {...form} isConsumer={purpose === "consumer"}>
+    <PurposeForm {...form} isConsumer={purpose === "consumer"}>
       {common}
-    </RoleForm>
+    </PurposeForm>
   );
 }

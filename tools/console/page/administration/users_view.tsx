@@ -9,6 +9,7 @@ import { Column, Table, useFilter } from "../parts/table";
 import { View } from "../parts/view";
 import { visible } from "../text/bytes";
 import { command } from "../text/command";
+import { RolesDialog } from "./roles_dialog";
 
 export type ItemErrors = { errors: ItemError[] };
 const listUsers = () => call<{ users: User[] }>("DescribeUsers");
@@ -94,7 +95,7 @@ function RemoveDialog({ user, close }: { user: string; close: () => void }) {
       command={command("user remove", [user])}
     >
       <Notice tone="warning" title={isSelf && "This is your own user."}>
-        This removes the password and ends the open logins of the user. Its ACLs stay.
+        This removes the password and the roles, and ends the open logins of the user. Its ACLs stay.
       </Notice>
     </Dialog>
   );
@@ -111,6 +112,25 @@ const columns: Column<User>[] = [
           {mechanism.replace("_MECHANISM", "").replace(/_/g, "-")}
         </span>
       )),
+  },
+  {
+    title: "Roles",
+    cell: (user) => (
+      <>
+        {user.roles.map((role) => (
+          <Link key={role} className="chip" href={withQuery("/acls", { filter: `Role:${role}` })}>
+            {visible(role)}
+          </Link>
+        ))}
+        <ChangeButton
+          look="btn-plain btn-sm"
+          label={`Change the roles of ${user.name}`}
+          dialog={(close) => <RolesDialog user={user} close={close} />}
+        >
+          Change
+        </ChangeButton>
+      </>
+    ),
   },
   {
     title: "Permissions",

@@ -2,6 +2,7 @@
 import type { ItemError, SessionState } from "./messages";
 
 const PROOF_KEY = "conclave-proof";
+const LOGIN_METHODS = ["LogIn", "FinishSignOn"];
 /** The console itself gives up earlier, so this limit is only for a console that hangs. */
 const TIMEOUT_MS = 45_000;
 export const NO_CONSOLE = "NO_CONSOLE";
@@ -60,7 +61,7 @@ export async function call<Response>(method: string, request: object = {}, signa
     if (response.status === 413) throw new ApiError("MESSAGE_TOO_LARGE", "the request is too large for the console");
     const body = await response.json();
     if (response.ok) return body;
-    if (response.status === 401 && method !== "LogIn") window.dispatchEvent(new Event(SESSION_ENDED));
+    if (response.status === 401 && !LOGIN_METHODS.includes(method)) window.dispatchEvent(new Event(SESSION_ENDED));
     throw new ApiError(body.code, body.message, body.cause);
   } catch (error) {
     if (error instanceof ApiError) throw error;
@@ -74,8 +75,8 @@ export async function call<Response>(method: string, request: object = {}, signa
   }
 }
 
-export async function logIn(login: { user?: string; password?: string; token?: string }) {
-  const session = await call<SessionState>("LogIn", login);
+export async function logIn(login: object, method = "LogIn") {
+  const session = await call<SessionState>(method, login);
   localStorage.setItem(PROOF_KEY, session.proof);
   return session;
 }

@@ -8,6 +8,7 @@ export type ItemError = { code: string; message: string };
 
 export interface SessionState {
   hasLogins: boolean;
+  hasSignOn: boolean;
   isReady: boolean;
   user: string;
   isReadOnly: boolean;
@@ -218,7 +219,7 @@ export interface LinkStatus {
   findings: Finding[];
 }
 
-export type User = { name: string; credentials: { mechanism: string }[] };
+export type User = { name: string; credentials: { mechanism: string }[]; roles: string[] };
 export interface Acl {
   resourceType: string;
   name: string;

@@ -1,14 +1,18 @@
 import { FormEvent, useState } from "react";
 import { ApiError, logIn, toApiError } from "../data/api";
 import type { SessionState } from "../data/messages";
+import { beginSignOn } from "../data/sign_on";
 import { bind, ErrorNotice, Field } from "../parts/basics";
 
-export function Login({ onLogin }: { onLogin: (session: SessionState) => void }) {
+type LoginProps = { hasSignOn: boolean; signOnError?: ApiError; onLogin: (session: SessionState) => void };
+
+export function Login({ hasSignOn, signOnError, onLogin }: LoginProps) {
   const [usesToken, setUsesToken] = useState(false);
   const [user, setUser] = useState("");
   const [secret, setSecret] = useState("");
   const [isBusy, setBusy] = useState(false);
-  const [error, setError] = useState<ApiError>();
+  const [error, setError] = useState(signOnError);
+  const signOn = () => beginSignOn().catch((thrown) => setError(toApiError(thrown)));
 
   async function submit(event: FormEvent) {
     event.preventDefault();
@@ -35,6 +39,11 @@ export function Login({ onLogin }: { onLogin: (session: SessionState) => void })
         <p className="muted">
           Use your login for the cluster. You have the same permissions here as in any other client.
         </p>
+        {hasSignOn && (
+          <button type="button" className="btn btn-primary" onClick={signOn}>
+            Log in with single sign-on
+          </button>
+        )}
         {!usesToken && (
           <Field label="User">
             <input
@@ -57,7 +66,7 @@ export function Login({ onLogin }: { onLogin: (session: SessionState) => void })
           />
         </Field>
         {error && <ErrorNotice error={error} />}
-        <button className="btn btn-primary" disabled={isBusy}>
+        <button className={hasSignOn ? "btn btn-plain" : "btn btn-primary"} disabled={isBusy}>
           Log in
         </button>
         <button type="button" className="btn btn-quiet" onClick={changeKind}>
