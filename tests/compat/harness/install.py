@@ -19,6 +19,8 @@ KAFKA_PYTHON = "3.0.12"
 FRANZ_GO = "v1.22.3"
 KAFKA_GO = "v0.4.51"
 KAFKAJS = "2.2.4"
+# Version 9 needs a newer Node.js than Debian has.
+OIDC_PROVIDER = "8.8.1"
 GRPCURL = "v1.9.3"
 # This npm package contains the source of librdkafka 2.12.0 with its tests.
 NODE_RDKAFKA = "3.6.1"
@@ -237,6 +239,13 @@ def kafkajs():
     """Returns a directory for NODE_PATH with KafkaJS."""
     return _cached("kafkajs", KAFKAJS, lambda it: _run(
         it, "npm", "install", "--silent", "--prefix", it, f"kafkajs@{KAFKAJS}")) / "node_modules"
+
+
+def oidc_provider():
+    """Returns a directory for NODE_PATH with oidc-provider."""
+    return _cached("oidc-provider", OIDC_PROVIDER, lambda it: _run(
+        it, "npm", "install", "--silent", "--prefix", it,
+        f"oidc-provider@{OIDC_PROVIDER}")) / "node_modules"
 
 
 def grpcurl():

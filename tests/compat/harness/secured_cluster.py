@@ -23,6 +23,7 @@ class SecuredCluster(ConclaveCluster):
         self._provider = Provider(directory / "provider.key")
         self.nodes = {}
         self.ca_file = None
+        self.authority = None
         self.admin_properties = None
         self.sasl_plaintext_bootstrap = None
         self._free_addresses = new_addresses()
@@ -31,6 +32,7 @@ class SecuredCluster(ConclaveCluster):
         it = super()._create("--secure", *options)
         self.nodes = {node["name"]: node for node in it["nodes"]}
         self.ca_file = it["ca_file"]
+        self.authority = it["authority_dir"]
         self.admin_properties = it["kafka_properties_file"]
         admin = self.certificate("harness", "--admin")
         self.tls = ssl.create_default_context(cafile=self.ca_file)
@@ -38,10 +40,11 @@ class SecuredCluster(ConclaveCluster):
         return it
 
     def start(self, brokers, settings):
-        keys = self._directory / "provider.json"
-        keys.write_text(self._provider.key_set(), encoding="ascii")
-        super().start(brokers, {"oidc.issuer": "https://id.example", "oidc.audience": "conclave",
-                                "oidc.keys.file": str(keys), **settings})
+        if "oidc.issuer" not in settings:
+            keys = self._directory / "provider.json"
+            keys.write_text(self._provider.key_set(), encoding="ascii")
+            settings = {"oidc.issuer": "https://id.example", "oidc.keys.file": str(keys), **settings}
+        super().start(brokers, {"oidc.audience": "conclave", **settings})
 
     def _configure(self, broker, settings):
         self.sasl_plaintext_bootstrap = next(self._free_addresses)
@@ -69,7 +72,7 @@ class SecuredCluster(ConclaveCluster):
         """Returns a new directory with ca.crt, and with the user's tls.crt and tls.key."""
         directory = self._directory / f"{user}.tls"
         self.conclave("cert", "client", directory, "--user", user, *options,
-                      "--authority", self._description["authority_dir"])
+                      "--authority", self.authority)
         return directory
 
     def token(self, user):
