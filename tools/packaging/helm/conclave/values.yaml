@@ -9,10 +9,46 @@ image:
   # The names of the secrets with which Kubernetes logs in to the registry.
   pullSecrets: []
 
-# The job that ends the founding of the quorum runs this image.
-kubectlImage: registry.k8s.io/kubectl:v1.34.3
-
 clusterDomain: cluster.local
+
+certificates:
+  # The lifetime of a certificate. A job renews it when a third of this time is left.
+  validDays: 365
+  # When that job runs, in the format of cron.
+  schedule: "17 3 * * *"
+
+# The topics, ACLs, quotas and live settings, as the text of a file for `conclave apply`; see
+# docs/topics-as-code.md. A job applies it after each installation, upgrade and rollback.
+clusterFile: ""
+
+# The bucket for old records and the backup; see docs/bucket.md.
+bucket:
+  # An example is s3://BUCKET/PREFIX?region=eu-west-1.
+  url: ""
+  # A secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. A web identity needs none.
+  credentialsSecret: ""
+
+# Each list has the peers of a NetworkPolicy. The default admits the pods of all namespaces, and an
+# empty list admits only the pods of this release. Only these reach the controllers' port 7300.
+networkPolicy:
+  enabled: true
+  # These peers reach the brokers' ports 9092 and 7400.
+  clients: [{namespaceSelector: {}}]
+  # These peers reach the web console.
+  console: [{namespaceSelector: {}}]
+  # These peers reach the ports with metrics, which include that of the console.
+  monitoring: [{namespaceSelector: {}}]
+
+# From Kubernetes 1.30 on, a ValidatingAdmissionPolicy keeps kubectl from removing a broker that is
+# not empty, and from applying unchecked settings. Creating it needs rights beyond the namespace.
+guard:
+  enabled: true
+
+# The pods of the chart's jobs.
+jobs:
+  resources:
+    requests: {cpu: 100m, memory: 64Mi}
+  podAnnotations: {}
 
 # Allows one pod to format its empty volumes, although the cluster knows its id. The key is the name
 # of the pod, and the value is its UID. The log of the waiting pod shows both. A later pod with the
@@ -37,13 +73,19 @@ controllers:
   tolerations: []
   priorityClassName: ""
   podAnnotations: {}
-  # Volumes for files that settings name, such as oidc.keys.file.
+  # Volumes for files that settings name, such as oidc.keys.file. The job that checks the settings
+  # mounts them too, so they must exist before the installation.
   extraVolumes: []
   extraVolumeMounts: []
 
 # The values have the same meaning as those of the controllers.
 brokers:
+  # Lower this number by one at a time. The upgrade first moves all replicas away from the last broker.
   replicas: 3
+  # A broker takes its rack from this label of its machine. That needs a ClusterRole; "" leaves it out.
+  rackLabel: topology.kubernetes.io/zone
+  # The annotations of the brokers' service account, such as a role that may use the bucket.
+  serviceAccountAnnotations: {}
   settings: {}
   storage:
     # The number of volumes of each broker. Each of them has this size.
@@ -75,9 +117,9 @@ external:
   # The annotations of each service. {id} in a value stands for the id of the broker.
   annotations: {}
 
-# A pod with the conclave command and the administrator's certificate.
+# A pod with the conclave command and the administrator's key. Enable it only while you need it.
 admin:
-  enabled: true
+  enabled: false
   resources:
     requests: {cpu: 10m, memory: 64Mi}
 
@@ -86,10 +128,14 @@ console:
   enabled: true
   # Forbids all changes through the console, whatever the user's permissions are.
   readOnly: false
-  # The secret with tls.crt and tls.key for HTTPS. The default is RELEASE-console-tls.
+  # The secret with tls.crt and tls.key for HTTPS. By default, the cluster's authority issues them.
   tlsSecret: ""
   # Further names at which browsers reach the console, such as that of an ingress. The console
   # always accepts localhost and the names in its certificate.
   hostNames: []
+  # Further options of `conclave console`, such as those for single sign-on or a schema registry.
+  extraArgs: []
+  # A secret with files that these options name. The console has them in /etc/conclave/secret.
+  extraSecret: ""
   resources:
     requests: {cpu: 50m, memory: 128Mi}

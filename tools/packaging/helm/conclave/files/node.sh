@@ -1,13 +1,11 @@
-#!/bin/sh
 # Starts a controller or a broker in its pod.
 #
+#   node.sh check    checks the settings; the job "prepare" runs it
 #   node.sh format   formats the empty volumes as soon as that is safe; the init container runs it
 #   node.sh run      runs the server
 #
 # docs/decisions/0055-helm-chart.md explains the rules.
-set -eu
-# The first process of a container ignores a signal for which it has no handler.
-trap 'exit 143' TERM
+. "${0%/*}/kubernetes.sh"
 
 id=${POD_NAME##*-}
 voters=/etc/conclave/founding/controller.voters
@@ -30,11 +28,44 @@ export_settings() {
   fi
   export CONCLAVE_SET_BROKER_ID="$id" CONCLAVE_SET_ADVERTISED_LISTENER="$POD_NAME.$DOMAIN:7400"
   export CONCLAVE_SET_KAFKA_ADVERTISED_LISTENER="$POD_NAME.$DOMAIN:9092"
+  [ ! -s "$node/rack" ] || export CONCLAVE_SET_RACK="$(<"$node/rack")"
   if [ -n "${EXTERNAL_HOST:-}" ]; then
     kafka=$(external_address "$EXTERNAL_KAFKA_PORT")
     grpc=$(external_address "$EXTERNAL_GRPC_PORT")
     export CONCLAVE_SET_ADVERTISED_LISTENERS="external=$kafka,external-grpc=$grpc"
   fi
+}
+
+# Checks the settings with a certificate that no cluster trusts.
+check_settings() {
+  conclave cert authority "$node/authority" --new-cluster >/dev/null
+  conclave cert node "$node/tls" --authority "$node/authority" --role "$ROLE" --node-id "$id" \
+    --host "$POD_NAME.$DOMAIN${EXTERNAL_HOST:+,${EXTERNAL_HOST//\{id\}/$id}}" >/dev/null
+  ln -s "/etc/conclave/config/$ROLE.toml" "$node"
+  # A successful check warns that this pod has no data volumes.
+  result=$(conclave node check "$node" 2>&1) || fail "$result"$'\n'"No pod was changed. Correct the value ${ROLE}s.settings."
+}
+
+find_rack() {
+  [ -n "${RACK_LABEL:-}" ] || return 0
+  get_object "api/v1/nodes/$MACHINE" | jq --raw-output '.metadata.labels[env.RACK_LABEL] // empty' >"$node/rack"
+  [ -s "$node/rack" ] || echo "The machine $MACHINE has no label $RACK_LABEL, so this broker has no rack."
+}
+
+# Prints the directories in which the broker has noted that the cluster has removed it.
+decommissioned_directories() {
+  for marker in /var/lib/conclave/data-*/data/decommissioned; do echo "${marker%/*}"; done
+}
+
+# A decommissioned broker can return only with new directories. The directory with the marker moves
+# last, so that the next attempt completes an interrupted one.
+quarantine_decommissioned_data() {
+  marked=$(decommissioned_directories)
+  [ -n "$marked" ] || return 0
+  for directory in /var/lib/conclave/data-*/data; do
+    [ -e "$directory/decommissioned" ] || mv -T "$directory" "$directory.decommissioned-$POD_UID" || return
+  done
+  for directory in $marked; do mv -T "$directory" "$directory.decommissioned-$POD_UID" || return; done
 }
 
 link_files() {
@@ -48,17 +79,15 @@ link_files() {
 
 # Succeeds if the value replaceLostDisk names this very pod, and the pod has not used it yet.
 is_asked_to_replace() {
-  request=/etc/conclave/config/replace-lost-disk.$POD_NAME
+  request=/etc/conclave/lost-disks/$POD_NAME
   [ ! -e "$node/disk-was-replaced" ] && [ -e "$request" ] && [ "$(cat "$request")" = "$POD_UID" ]
 }
 
 explain_replacement() {
   echo "If the volume of this pod is lost for good, allow the pod to format the empty one:"
-  echo "  helm upgrade --namespace $NAMESPACE $RELEASE CHART --reuse-values" \
+  echo "  helm upgrade --namespace $NAMESPACE $RELEASE CHART --reuse-values --no-hooks" \
     "--set replaceLostDisk.$POD_NAME=$POD_UID"
   echo "Read 'A volume is lost' in docs/kubernetes.md first."
-  [ "$ROLE" != controller ] ||
-    echo "A new cluster needs the ConfigMap $RELEASE-founding instead; see 'helm get notes $RELEASE'."
 }
 
 # Fails if a broker has an empty volume beside formatted ones. The broker would run without that
@@ -77,10 +106,11 @@ check_no_volume_is_empty() {
 try_format() {
   link_files || return
   if [ ! -e "$node/tls/tls.crt" ]; then
-    echo "The secret $RELEASE-$ROLE-tls has no certificate for $ROLE $id. Add it as" \
-      "docs/kubernetes.md describes."
+    echo "The secret $RELEASE-$ROLE-tls has no certificate for $ROLE $id. The job $RELEASE-prepare" \
+      "issues it if the value ${ROLE}s.replicas includes this pod."
     return 1
   fi
+  quarantine_decommissioned_data || return
   if is_asked_to_replace; then
     conclave node format --replace-lost-disk "$node" && : >"$node/disk-was-replaced"
   elif result=$(conclave --timeout 10 node format "$node" 2>&1); then
@@ -115,10 +145,16 @@ await_end_of_founding() {
 
 export_settings
 case $1 in
-  format) format ;;
+  check) check_settings ;;
+  format)
+    find_rack
+    format
+    ;;
   run)
     await_end_of_founding
+    [ -z "$(decommissioned_directories)" ] ||
+      echo "This broker was decommissioned. Lower brokers.replicas, or delete the pod to let it join again."
     exec "conclave-$ROLE" --config "$node/$ROLE.toml"
     ;;
-  *) echo "usage: node.sh format|run" >&2; exit 2 ;;
+  *) echo "usage: node.sh check|format|run" >&2; exit 2 ;;
 esac

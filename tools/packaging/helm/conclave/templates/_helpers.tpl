@@ -22,6 +22,16 @@ labels:
   helm.sh/chart: {{ printf "%s-%s" .root.Chart.Name .root.Chart.Version | replace "+" "_" }}
 {{- end }}
 
+{{/* The name of an object that belongs to no namespace. Argument: node. */}}
+{{- define "conclave.globalName" -}}
+{{ .root.Release.Name }}-{{ .role }}.{{ .root.Release.Namespace }}
+{{- end }}
+
+{{- define "conclave.globalMetadata" -}}
+name: {{ include "conclave.globalName" . }}
+labels: {{ (include "conclave.metadata" . | fromYaml).labels | toJson }}
+{{- end }}
+
 {{/* The DNS name of the headless service of a role. Argument: node. */}}
 {{- define "conclave.domain" -}}
 {{ .root.Release.Name }}-{{ .role }}.{{ .root.Release.Namespace }}.svc.{{ .root.Values.clusterDomain }}
@@ -52,10 +62,6 @@ labels:
 image: {{ printf "%s:%s" $image.repository (.values.imageTag | default $image.tag | default .root.Chart.AppVersion) | quote }}
 imagePullPolicy: {{ $image.pullPolicy }}
 resources: {{- toYaml .values.resources | nindent 2 }}
-{{ include "conclave.restrictedContainer" . }}
-{{- end }}
-
-{{- define "conclave.restrictedContainer" -}}
 terminationMessagePolicy: FallbackToLogsOnError
 securityContext:
   allowPrivilegeEscalation: false

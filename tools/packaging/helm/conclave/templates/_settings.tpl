@@ -39,7 +39,21 @@ Argument: node (see _helpers.tpl).
   {{- end }}
   {{- $_ := set $settings $key $value }}
 {{- end }}
+{{- if and (eq .role "broker") .root.Values.bucket.url (not (hasKey $settings "bucket.allowed")) }}
+  {{- $_ := set $settings "bucket.allowed" (include "conclave.bucketPlace" .root.Values.bucket.url) }}
+{{- end }}
 {{- range $key, $value := $settings }}
 {{ toJson $key }} = {{ toJson $value }}
+{{- end }}
+{{- end }}
+
+{{/* The directory or the endpoint of a bucket. Argument: its URL. */}}
+{{- define "conclave.bucketPlace" -}}
+{{- if hasPrefix "file://" . -}}
+{{ trimPrefix "file://" . }}
+{{- else if contains "endpoint=" . -}}
+{{ regexFind "endpoint=[^&]*" . | trimPrefix "endpoint=" }}
+{{- else -}}
+https://s3.{{ regexFind "region=[^&]*" . | trimPrefix "region=" }}.amazonaws.com
 {{- end }}
 {{- end }}

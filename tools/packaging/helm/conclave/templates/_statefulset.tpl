@@ -16,14 +16,22 @@ spec:
     metadata:
       labels: {{- include "conclave.selector" . | nindent 8 }}
       annotations:
-        # New settings restart the pods one by one.
-        checksum/config: {{ print (include "conclave.settings" .) (.root.Files.Get "files/node.sh") | sha256sum | quote }}
+        # The settings and the scripts are a part of the pod, so a pod of the old revision keeps its own.
+        checksum/settings: {{ include "conclave.settings" . | sha256sum | quote }}
+        conclave/{{ .role }}.toml: {{ include "conclave.settings" . | toJson }}
+        conclave/node.sh: {{ .root.Files.Get "files/node.sh" | toJson }}
+        conclave/kubernetes.sh: {{ .root.Files.Get "files/kubernetes.sh" | toJson }}
         {{- with .values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
       {{- include "conclave.pod" .root | nindent 6 }}
       {{- include "conclave.placement" .values | nindent 6 }}
+      {{- if eq .role "broker" }}
+      serviceAccountName: {{ .root.Release.Name }}-broker
+      # Kubernetes fills in this old name of the field. A rollback removes it only if the chart has set it.
+      serviceAccount: {{ .root.Release.Name }}-broker
+      {{- end }}
       automountServiceAccountToken: false
       # After SIGTERM, a broker hands its leaderships over and closes its logs.
       terminationGracePeriodSeconds: 150
@@ -31,13 +39,20 @@ spec:
         podAntiAffinity: {{- include "conclave.antiAffinity" . | nindent 10 }}
       initContainers:
         - name: format
-          command: [/bin/sh, /etc/conclave/config/node.sh, format]
+          command: [bash, /etc/conclave/config/node.sh, format]
           {{- include "conclave.nodeContainer" . | nindent 10 }}
+            - {name: lost-disks, mountPath: /etc/conclave/lost-disks, readOnly: true}
+            {{- if .values.rackLabel }}
+            - {name: account, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true}
+            {{- end }}
       containers:
         - name: {{ .role }}
-          command: [/bin/sh, /etc/conclave/config/node.sh, run]
+          command: [bash, /etc/conclave/config/node.sh, run]
           {{- include "conclave.nodeContainer" . | nindent 10 }}
           {{- include "conclave.portsAndProbes" . | nindent 10 }}
+          {{- if and (eq .role "broker") .root.Values.bucket.credentialsSecret }}
+          envFrom: [{secretRef: {name: {{ .root.Values.bucket.credentialsSecret | quote }}}}]
+          {{- end }}
       volumes: {{- include "conclave.volumes" . | nindent 8 }}
   volumeClaimTemplates:
     {{- range $index := until (include "conclave.volumeCount" . | int) }}
@@ -75,23 +90,32 @@ requiredDuringSchedulingIgnoredDuringExecution:
 {{- end }}
 {{- end }}
 
-{{/* The fields that both containers of a node share. files/node.sh reads the variables. */}}
+{{/* The variables for files/node.sh that are the same in all pods of a role. */}}
+{{- define "conclave.nodeEnv" -}}
+- {name: ROLE, value: {{ .role }}}
+- {name: RELEASE, value: {{ .root.Release.Name | quote }}}
+- {name: NAMESPACE, value: {{ .root.Release.Namespace | quote }}}
+- {name: DOMAIN, value: {{ include "conclave.domain" . }}}
+{{- $external := .root.Values.external }}
+{{- if and (eq .role "broker") $external.enabled }}
+{{- $ports := eq $external.type "NodePort" | ternary $external.nodePortBase (dict "kafka" 9094 "grpc" 7404) }}
+- {name: EXTERNAL_TYPE, value: {{ $external.type }}}
+- {name: EXTERNAL_HOST, value: {{ $external.host | quote }}}
+- {name: EXTERNAL_KAFKA_PORT, value: {{ int $ports.kafka | quote }}}
+- {name: EXTERNAL_GRPC_PORT, value: {{ int $ports.grpc | quote }}}
+{{- end }}
+{{- end }}
+
+{{/* The fields that both containers of a node share. They end with the list of mounts. */}}
 {{- define "conclave.nodeContainer" -}}
 {{ include "conclave.container" . }}
 env:
-  - {name: ROLE, value: {{ .role }}}
-  - {name: RELEASE, value: {{ .root.Release.Name | quote }}}
-  - {name: NAMESPACE, value: {{ .root.Release.Namespace | quote }}}
-  - {name: DOMAIN, value: {{ include "conclave.domain" . }}}
+  {{- include "conclave.nodeEnv" . | nindent 2 }}
   - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
   - {name: POD_UID, valueFrom: {fieldRef: {fieldPath: metadata.uid}}}
-  {{- $external := .root.Values.external }}
-  {{- if and (eq .role "broker") $external.enabled }}
-  {{- $ports := eq $external.type "NodePort" | ternary $external.nodePortBase (dict "kafka" 9094 "grpc" 7404) }}
-  - {name: EXTERNAL_TYPE, value: {{ $external.type }}}
-  - {name: EXTERNAL_HOST, value: {{ $external.host | quote }}}
-  - {name: EXTERNAL_KAFKA_PORT, value: {{ int $ports.kafka | quote }}}
-  - {name: EXTERNAL_GRPC_PORT, value: {{ int $ports.grpc | quote }}}
+  {{- if and .values.rackLabel (not .values.settings.rack) }}
+  - {name: RACK_LABEL, value: {{ .values.rackLabel | quote }}}
+  - {name: MACHINE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
   {{- end }}
 # No mount has a subPath, because Kubernetes would not renew its files.
 volumeMounts:
@@ -111,7 +135,20 @@ volumeMounts:
 
 {{- define "conclave.volumes" -}}
 - name: config
-  configMap: {name: {{ .root.Release.Name }}-{{ .role }}}
+  downwardAPI:
+    items:
+      {{- range list (print .role ".toml") "node.sh" "kubernetes.sh" }}
+      - {path: {{ . }}, fieldRef: {fieldPath: "metadata.annotations['conclave/{{ . }}']"}}
+      {{- end }}
+- name: lost-disks
+  configMap: {name: {{ .root.Release.Name }}-lost-disks, optional: true}
+{{- if .values.rackLabel }}
+- name: account
+  projected:
+    sources:
+      - serviceAccountToken: {path: token}
+      - configMap: {name: kube-root-ca.crt}
+{{- end }}
 - name: tls
   secret: {secretName: {{ .root.Release.Name }}-{{ .role }}-tls, defaultMode: 288}  # 0440
 {{- if eq .role "controller" }}

@@ -1,4 +1,3 @@
-{{- /* After "helm upgrade --reuse-values" from version 0.1.0, all values of the console are missing. */}}
 {{- $values := .Values.console | default dict }}
 {{- if $values.enabled }}
 {{- $node := dict "root" . "role" "console" "values" (merge (dict) $values (dict "resources" dict)) }}
@@ -45,6 +44,9 @@ spec:
             {{- range $values.hostNames }}
             - {{ print "--host-name=" . | quote }}
             {{- end }}
+            {{- range $values.extraArgs }}
+            - {{ quote . }}
+            {{- end }}
           {{- include "conclave.container" $node | nindent 10 }}
           ports:
             - {name: console, containerPort: 7500}
@@ -62,7 +64,14 @@ spec:
             - {name: config, mountPath: /etc/conclave/config, readOnly: true}
             - {name: authority, mountPath: /etc/conclave/authority, readOnly: true}
             - {name: tls, mountPath: /etc/conclave/tls, readOnly: true}
+            {{- if $values.extraSecret }}
+            - {name: secret, mountPath: /etc/conclave/secret, readOnly: true}
+            {{- end }}
       volumes:
+        {{- with $values.extraSecret }}
+        - name: secret
+          secret: {secretName: {{ quote . }}, defaultMode: 288}
+        {{- end }}
         - name: config
           configMap: {name: {{ $name }}-console}
         # The pod gets only this one file of the brokers' secret, and none of their keys.
