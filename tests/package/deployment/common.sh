@@ -1,22 +1,16 @@
-# Functions for chart_test and compose_test.
+# Functions for chart_test, compose_test and image_test.
 . "$(dirname "${BASH_SOURCE[0]}")/../../../tools/lib/common.sh"
 
-# Runs a Python test of this folder. The test has its own network, mounts and processes, so it can
-# use fixed ports, and nothing of it remains when it ends.
-run_isolated() {  # run_isolated FILE
-  [ "$(id -u)" = 0 ] || fail "this test creates namespaces: run it as root"
-  install_packages bubblewrap busybox iproute2 python3-yaml
-  work=$(mktemp -d)
-  trap 'rm -rf "$work"' EXIT
-  if [ -z "${CONCLAVE_PROGRAMS:-}" ]; then
-    local archives=(dist/conclave-*-linux-x86_64.tar.gz)
-    [ "${#archives[@]}" = 1 ] && [ -e "${archives[0]}" ] ||
-      fail "dist/ must have exactly one archive: run tools/package, or set CONCLAVE_PROGRAMS"
-    mkdir "$work/archive"
-    tar -xzf "${archives[0]}" -C "$work/archive" --strip-components 1
-    CONCLAVE_PROGRAMS=$work/archive/bin
-  fi
-  CONCLAVE_PROGRAMS=$(realpath "$CONCLAVE_PROGRAMS") \
-    unshare --net --mount --pid --fork --mount-proc --kill-child \
-    /usr/bin/python3 -B "tests/package/deployment/$1" "$work"
+[ "$(id -u)" = 0 ] || fail "this test creates namespaces: run it as root"
+umask 022
+# The machine has this directory in /inputs.
+inputs=$(mktemp -d)
+trap 'rm -rf "$inputs"' EXIT
+chmod 755 "$inputs"
+
+# run_in_machine FILE [ARGUMENT...]: runs a Python test of this folder in a new machine, with the
+# programs that use_conda_packages has put at the front of the PATH.
+run_in_machine() {
+  tests/package/run_in_machine --share /inputs "$inputs" --share /tools "$(dirname "${PATH%%:*}")" -- \
+    /usr/bin/python3 -B "/source/tests/package/deployment/$1" "${@:2}"
 }

@@ -1,6 +1,5 @@
 """Runs the steps of a test, and the commands that a document shows."""
 
-import os
 import re
 import socket
 import ssl
@@ -10,10 +9,11 @@ import time
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
-PROGRAMS = Path(os.environ["CONCLAVE_PROGRAMS"])
+VERSION = subprocess.check_output(["conclave", "--version"], text=True, timeout=60).split()[1]
+IMAGE_FILE = ROOT / f"dist/conclave-{VERSION}-image.tar"
 
 
-def run(command, stdin="", fails=False, timeout=300):
+def run(command, stdin="", fails=False, timeout=900):
     """Runs a list of arguments or a bash script, and returns its output. With `fails`, the command
     must fail, and the result is its error output."""
     arguments = ["bash", "-euo", "pipefail", "-c", command] if isinstance(command, str) else command
@@ -24,12 +24,16 @@ def run(command, stdin="", fails=False, timeout=300):
     return result.stderr if fails else result.stdout
 
 
-def wait_until(condition, what, timeout=120):
+def succeeds(command):
+    return subprocess.run(["bash", "-c", command], capture_output=True, timeout=300, check=False).returncode == 0
+
+
+def wait_until(condition, what, timeout=400):
     """Waits until the condition is true, and returns its result."""
     deadline = time.monotonic() + timeout
     while not (value := condition()):
         assert time.monotonic() < deadline, f"after {timeout} s this is still not true: {what}"
-        time.sleep(0.2)
+        time.sleep(1)
     return value
 
 
@@ -58,26 +62,14 @@ def code_blocks(document, heading):
     return [re.sub(rf"^{indent}", "", block, flags=re.M) for indent, block in blocks]
 
 
-def enter(work):
-    """Makes `work` the working directory and the home, and puts the programs into PATH."""
-    os.chdir(work)
-    os.umask(0o022)
-    for name in list(os.environ):
-        if name.startswith(("CONCLAVE_", "HELM_", "XDG_")) or name.lower().endswith("_proxy"):
-            del os.environ[name]
-    os.environ.update(HOME=str(work), PATH=f"{PROGRAMS}:{os.environ['PATH']}")
-
-
-def run_steps(steps, logs):
-    """Runs functions that build on each other. After a failure, prints the ends of the logs."""
+def run_steps(steps, diagnosis):
+    """Runs functions that build on each other. After a failure, runs the script `diagnosis`."""
     for step in steps:
         start = time.monotonic()
         try:
             step()
         except BaseException:
-            for log in sorted(logs.iterdir(), key=lambda each: each.stat().st_mtime)[-12:]:
-                lines = log.read_text(errors="replace").splitlines()[-10:]
-                print(f"--- {log.name}", *[line[:400] for line in lines], sep="\n", file=sys.stderr)
+            subprocess.run(["bash", "-c", diagnosis], timeout=300, check=False)
             print(f"FAILED  {step.__name__}", file=sys.stderr)
             raise
         print(f"ok      {step.__name__} ({time.monotonic() - start:.0f} s)", flush=True)

@@ -157,6 +157,8 @@ services:
   console:
     <<: *container
     restart: unless-stopped
+    # Without this, podman kills the console at once.
+    stop_grace_period: 30s
     depends_on:
       prepare: {condition: service_completed_successfully}
     command: [conclave, console, --listen, "0.0.0.0:7500", --tls-dir, /var/lib/conclave/console-tls]
