@@ -103,6 +103,10 @@ absl::StatusOr<std::unique_ptr<BrokerNode>> BrokerNode::Create(const BrokerConfi
                                      node->environment_.release));
   const std::vector<std::string>& voters = node->shards_.controllers();
   if (!voters.empty()) node->active_controller_->SetLearned(voters);
+  // An administrator can use the broker before it has metadata, but not with a revoked certificate.
+  SecurityMetadata stored;
+  stored.revocations.Edit() = node->shards_.loaded_revocations();
+  node->gate_->policy().Publish(stored);
   return node;
 }
 

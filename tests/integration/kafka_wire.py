@@ -108,6 +108,13 @@ class KafkaConnection:
     def __exit__(self, *exception):
         self._socket.close()
 
+    def wait_for_end(self):
+        """Waits without a request until the broker closes the connection."""
+        try:
+            assert self._socket.recv(1) == b""
+        except ConnectionResetError:
+            pass  # This is an end, too.
+
     def ask(self, name, /, version=None, **values):
         """Sends the oldest version by default. Returns the fields of the response as pairs."""
         api = APIS[name]

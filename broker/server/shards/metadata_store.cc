@@ -27,6 +27,11 @@ absl::Status MetadataStore::Load() {
               snapshot.image().changed_unix_ms(),
               snapshot.image().term_started_unix_ms()};
   controllers_.assign(snapshot.controllers().begin(), snapshot.controllers().end());
+  v1::RevocationRecord record;
+  for (const v1::RevokedCertificate& certificate : snapshot.image().revoked_certificates()) {
+    *record.mutable_certificate() = certificate;
+    loaded_revocations_.Apply(record);
+  }
   return absl::OkStatus();
 }
 

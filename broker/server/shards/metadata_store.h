@@ -38,6 +38,8 @@ class MetadataStore {
   const HistoryMark& history() const { return history_; }
   // The last known addresses of the voters.
   const std::vector<std::string>& controllers() const { return controllers_; }
+  // The revoked certificates that Load() has read.
+  const RevocationList& loaded_revocations() const { return loaded_revocations_; }
 
   // Reports that the image or the voters have changed, and stores them after the current pause. New
   // and deleted partitions end the pause, because their logs would be lost without them. Logs a
@@ -56,6 +58,7 @@ class MetadataStore {
   Executor& background_;
   HistoryMark history_;
   std::vector<std::string> controllers_;
+  RevocationList loaded_revocations_;
   size_t partition_count_ = 0;
   bool has_changed_ = false;
   bool is_urgent_ = false;

@@ -45,6 +45,7 @@ absl::Status ShardSet::Open(Shard::Context context, Setup setup, const Release& 
     const MetadataStore* stored = directory.stored_metadata();
     if (stored == nullptr || stored->history().position.index < history_.position.index) continue;
     history_ = stored->history();
+    loaded_revocations_ = stored->loaded_revocations();
     controllers_ = stored->controllers();
   }
   is_stuck_.resize(shards_.size());

@@ -80,6 +80,7 @@ class ShardSet {
   // and the newest copy is loaded.
   void StoreMetadata(const std::vector<std::string>& controllers);
   const HistoryMark& history() const { return history_; }
+  const RevocationList& loaded_revocations() const { return loaded_revocations_; }
   const std::vector<std::string>& controllers() const { return controllers_; }
 
   void DescribeAtStart(v1::RegisterBrokerRequest& registration) const;
@@ -120,6 +121,7 @@ class ShardSet {
   std::deque<Router> routers_;
   std::vector<bool> is_stuck_;
   HistoryMark history_;
+  RevocationList loaded_revocations_;
   std::vector<std::string> controllers_;
   // The paths of the directories whose failure has been logged.
   std::set<std::string> offline_;
