@@ -93,6 +93,13 @@ TEST_F(UpgradeTest, OnlyTheTestLevelMarksBatches) {
   EXPECT_TRUE(batches[0].test_mark());
 }
 
+TEST(BatchGateTest, AnAclForARoleNeedsItsLevel) {
+  Batches batches(1);
+  batches[0].add_records()->mutable_acl()->mutable_acl()->set_principal("Role:ops");
+  EXPECT_EQ(ErrorCodeOf(AdmitBatches(batches, kRoleLevel - 1)), v1::UNSUPPORTED_VERSION);
+  EXPECT_TRUE(AdmitBatches(batches, kRoleLevel).ok());
+}
+
 }  // namespace
 
 }  // namespace conclave::controller

@@ -27,6 +27,7 @@ CHANGES = {
     "AlterBalance": {"isPaused": True},
     "SetPassword": {"user": "admin", "password": "long enough"},
     "AlterUsers": {"changes": [{"name": "admin", "removeAll": True}]},
+    "AlterRoles": {"changes": [{"user": "admin", "role": "guest"}]},
     "CreateAcls": {"acls": [ACL]},
     "DeleteAcls": {"filters": [{}]},
 }

@@ -156,6 +156,9 @@ class BucketTest(unittest.TestCase):
         for topic in ("t", "plain"):
             cluster.must("consume", topic, "--group", "g", "--from-beginning", "--exit-at-end")
         cluster.must("acl", "add", "--user", "ann", "--operation", "read", "--topic", "t")
+        cluster.must("user", "add", "ann", stdin="correct horse")
+        cluster.must("user", "add-role", "ann", "readers")
+        cluster.must("cert", "revoke", "--id", "a" * 64)
         cluster.must("bucket", "flush")
         return cluster
 
@@ -166,6 +169,8 @@ class BucketTest(unittest.TestCase):
         [group] = cluster.json("group", "describe", "g")["groups"]
         self.assertEqual({it["topic"]: it["committed"] for it in group["offsets"]}, {"t": 100, "plain": 0})
         self.assertIn("ann", json.dumps(cluster.json("acl", "list")))
+        self.assertEqual(cluster.json("user", "list")["users"][0]["roles"], ["readers"])
+        self.assertIn("a" * 64, cluster.must("cert", "revoked"))
 
     def test_a_restore_takes_the_bucket_from_a_running_cluster(self):
         old = self.fill_for_restore()

@@ -50,5 +50,16 @@ TEST(AclPlanTest, NothingIsAllowedWithoutItsDenials) {
       "");
 }
 
+TEST(AclPlanTest, ASourceCannotGivePermissionsToRolesOrGroups) {
+  for (const char* principal : {"Role:ops", "Group:staff"}) {
+    for (const bool deny : {false, true}) {
+      EXPECT_EQ(Planned({ReadAcl("User:a", "shop", false, false),
+                         ReadAcl(principal, "shop", false, deny)},
+                        "shop", true),
+                deny ? "" : "+a");
+    }
+  }
+}
+
 }  // namespace
 }  // namespace conclave::link

@@ -206,6 +206,56 @@ TEST_F(RuleGuardTest, OnlyACommitFromOutsideItsGroupIsAudited) {
   EXPECT_THAT(audited_, HasSubstr(R"("method":"CommitOffsets","resource":"group:billing")"));
 }
 
+TEST_F(RuleGuardTest, AnOpenStreamFollowsTheRolesOfItsUser) {
+  const auto guard = Guard(fetch_);
+  v1::User user = *security_.users->Find("ada");
+  for (const bool deny : {false, true}) {
+    const std::string role = deny ? "guest" : "reader";
+    v1::Acl acl = read_;
+    acl.set_principal("Role:" + role);
+    acl.set_deny(deny);
+    SetAcl(acl);
+    EXPECT_TRUE(guard->HaveAclsChanged());
+    EXPECT_EQ(guard->CheckItem("t").ok(), deny);
+    user.add_roles(role);
+    security_.users.Edit().Put(user);
+    gate_->policy().Publish(security_);
+    EXPECT_TRUE(guard->HaveAclsChanged());
+    EXPECT_NE(guard->CheckItem("t").ok(), deny);
+  }
+}
+
+TEST_F(RuleGuardTest, ARevocationEndsOpenAndForwardedLoginsButNotThoseOfNodes) {
+  const PeerProof admin = WithCertificate({.common_name = "root", .admin_of = cluster_, .id = "a"});
+  const PeerProof node =
+      WithCertificate({.node = NodeName{cluster_, NodeRole::kBroker, 1}, .id = "a"});
+  const auto guard = Guard(fetch_, admin);
+  const auto forwarded =
+      gate_->GuardOf(fetch_, *Admit(OfBroker(2), "10.0.0.2:1", SerializeCaller(*Admit(admin))));
+  EXPECT_TRUE(guard->CheckCall().ok() && forwarded->CheckCall().ok());
+  v1::RevocationRecord record;
+  record.mutable_certificate()->set_id("a");
+  security_.revocations.Edit().Apply(record);
+  gate_->policy().Publish(security_);
+  EXPECT_EQ(ErrorCodeOf(guard->CheckCall()), v1::LOGIN_EXPIRED);
+  EXPECT_EQ(ErrorCodeOf(forwarded->CheckCall()), v1::LOGIN_EXPIRED);
+  EXPECT_EQ(ErrorCodeOf(Admit(admin).status()), v1::AUTHENTICATION_FAILED);
+  EXPECT_TRUE(Guard(replicate_, node)->CheckCall().ok());
+}
+
+TEST_F(RuleGuardTest, AClaimedAddressIsLoggedButGivesNoPermission) {
+  v1::Acl acl = read_;
+  acl.set_host("10.9.9.9");
+  SetAcl(acl);
+  PeerProof proof = WithPassword("ada:secret");
+  proof.forwarded_for = "10.9.9.9";
+  EXPECT_FALSE(Guard(fetch_, proof)->CheckItem("t").ok());
+  EXPECT_THAT(audited_, HasSubstr(R"("address":"10.0.0.1:1")"));
+  EXPECT_THAT(audited_, HasSubstr(R"("no ACL allows it","forwarded_for":"10.9.9.9")"));
+  proof.forwarded_for = "somebody else";
+  EXPECT_EQ(Admit(proof)->forwarded_for, "");
+}
+
 }  // namespace
 
 }  // namespace conclave::security

@@ -1,45 +1,19 @@
 #include "common/security/oidc/token_verifier.h"
 
-#include <cjose/cjose.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <cstdlib>
-#include <memory>
 #include <string>
 
 #include "absl/strings/escaping.h"
+#include "common/security/oidc/testing/signing_key.h"
 
 namespace conclave::security {
 namespace {
 
-using SigningKey = std::shared_ptr<cjose_jwk_t>;
 using testing::HasSubstr;
 
 constexpr char kClaims[] = R"({"iss":"provider","aud":["x","conclave"],"sub":"ada","exp":2000})";
-
-SigningKey NewKey() {
-  return {cjose_jwk_create_EC_random(CJOSE_JWK_EC_P_256, nullptr), cjose_jwk_release};
-}
-
-std::string KeySetOf(const SigningKey& key) {
-  const std::unique_ptr<char, void (*)(void*)> json(cjose_jwk_to_json(key.get(), false, nullptr),
-                                                    std::free);
-  return std::string(R"({"keys":[)") + json.get() + "]}";
-}
-
-std::string Sign(const SigningKey& key, const std::string& claims,
-                 const char* algorithm = "ES256") {
-  const std::shared_ptr<cjose_header_t> header(cjose_header_new(nullptr), cjose_header_release);
-  cjose_header_set(header.get(), "alg", algorithm, nullptr);
-  const std::shared_ptr<cjose_jws_t> token(
-      cjose_jws_sign(key.get(), header.get(), reinterpret_cast<const uint8_t*>(claims.data()),
-                     claims.size(), nullptr),
-      cjose_jws_release);
-  const char* text = "";
-  EXPECT_TRUE(cjose_jws_export(token.get(), &text, nullptr));
-  return text;
-}
 
 class TokenVerifierTest : public testing::Test {
  protected:
@@ -99,6 +73,29 @@ TEST_F(TokenVerifierTest, ALoginEndsWhenItsKeyLeavesTheSet) {
   EXPECT_TRUE(*verified.is_key_trusted);
   ASSERT_TRUE(verifier_.SetKeys(KeySetOf(NewKey())).ok());
   EXPECT_FALSE(*verified.is_key_trusted);
+}
+
+TEST_F(TokenVerifierTest, ReadsAllGroupsOrRefusesTheToken) {
+  TokenVerifier verifier({"provider", "conclave", "", "sub", "realm.groups"});
+  ASSERT_TRUE(verifier.SetKeys(KeySetOf(key_)).ok());
+  const auto verify = [&](const std::string& claim) {
+    return verifier.Verify(Sign(key_, "{" + claim + "," + &kClaims[1]), WallTime());
+  };
+  EXPECT_THAT(verify(R"("realm":{"groups":["a","b"]})").value().groups,
+              testing::ElementsAre("a", "b"));
+  EXPECT_THAT(verify(R"("realm.groups":"a")").value().groups, testing::ElementsAre("a"));
+  EXPECT_TRUE(verify(R"("realm":7)").value().groups.empty());
+  for (const char* claim : {R"("realm.groups":["a",7])", R"("realm.groups":{"a":"b"})",
+                            R"("_claim_names":{"realm.groups":"source"})"})
+    EXPECT_FALSE(verify(claim).ok()) << claim;
+}
+
+TEST_F(TokenVerifierTest, SurvivesDeeplyNestedJson) {
+  const auto nested = [](size_t depth) {
+    return std::string(depth, '[') + std::string(depth, ']');
+  };
+  EXPECT_FALSE(verifier_.SetKeys(R"({"keys":[{"kty":"EC","x":)" + nested(100'000) + "}]}").ok());
+  EXPECT_NE(Verify(Sign(NewKey(), nested(5000))), "ada");
 }
 
 }  // namespace

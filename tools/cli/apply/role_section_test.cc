@@ -1,0 +1,30 @@
+#include "tools/cli/apply/role_section.h"
+
+#include <gmock/gmock.h>
+
+namespace conclave::tools {
+namespace {
+
+TEST(RoleSectionTest, PlansTheDifferenceAndProtectsAdministrators) {
+  v1::DescribeUsersResponse users;
+  users.add_users()->set_name("ada");
+  users.mutable_users(0)->add_roles("ops");
+  v1::DescribeAclsResponse acls;
+  v1::Acl& acl = *acls.add_acls();
+  acl.set_principal("Role:ops");
+  acl.set_resource_type(v1::RESOURCE_TYPE_CLUSTER);
+  acl.set_operation(v1::ACL_OPERATION_ALTER);
+  RoleSection section;
+  section.SetCurrent(users, acls);
+  ASSERT_TRUE(
+      section.Read(FileTable::Parse("role = [{name = 'ops', user = 'bob'}]", "f").value()).ok());
+  Plan refused;
+  ASSERT_TRUE(section.AddToPlan({}, nullptr, refused).ok());
+  EXPECT_EQ(refused.Errors().size(), 1);
+  Plan allowed;
+  ASSERT_TRUE(section.AddToPlan({.allow_admin_removal = true}, nullptr, allowed).ok());
+  EXPECT_EQ(allowed.ToText(), "- role ops of user ada\n+ role ops of user bob\n");
+}
+
+}  // namespace
+}  // namespace conclave::tools
