@@ -99,7 +99,7 @@ TEST(GroupImageTest, RefusesUnknownRecords) {
   GroupImage image;
   const GroupRecord good = Everything()[1];
   v1::GroupRecordValue newer;
-  newer.ParseFromString(*good.value);
+  ASSERT_TRUE(newer.ParseFromString(*good.value));
   newer.set_version(2);
   EXPECT_EQ(ErrorCodeOf(image.Apply(good.key, newer.SerializeAsString())), v1::UNSUPPORTED_VERSION);
   EXPECT_EQ(ErrorCodeOf(image.Apply("", *good.value)), v1::UNSUPPORTED_VERSION);

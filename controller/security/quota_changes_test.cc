@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "common/base/protobuf/printing.h"
+
 namespace conclave::controller {
 namespace {
 
@@ -16,7 +18,7 @@ TEST(QuotaChangesTest, AChangeKeepsTheOtherLimit) {
   change.clear_produce_bytes_per_second();
   change.set_fetch_bytes_per_second(7);
   quotas.Put(AlterQuotas(quotas, request, Now())->batches.at(0).records(0).quota());
-  EXPECT_EQ(DescribeQuotas(quotas).quotas(0).ShortDebugString(),
+  EXPECT_EQ(MessageAsText(DescribeQuotas(quotas).quotas(0)),
             "entity { client_id: \"\" } produce_bytes_per_second: 5 fetch_bytes_per_second: 7");
   request.set_validate_only(true);
   EXPECT_TRUE(AlterQuotas(quotas, request, Now())->batches.empty());

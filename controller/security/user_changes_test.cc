@@ -5,6 +5,7 @@
 #include <string>
 
 #include "common/base/error/error.h"
+#include "common/base/protobuf/printing.h"
 
 namespace conclave::controller {
 namespace {
@@ -47,7 +48,7 @@ TEST_F(UserChangesTest, TheNewestPasswordComesLastAndIsNeverDescribed) {
        {v1::SCRAM_MECHANISM_SHA_256, v1::SCRAM_MECHANISM_SHA_512, v1::SCRAM_MECHANISM_SHA_256}) {
     ASSERT_EQ(Apply(Setting("ada", mechanism)), v1::NONE);
   }
-  EXPECT_EQ(DescribeUsers(users_).users(0).ShortDebugString(),
+  EXPECT_EQ(MessageAsText(DescribeUsers(users_).users(0)),
             "name: \"ada\" credentials { mechanism: SCRAM_MECHANISM_SHA_512 } credentials { "
             "mechanism: SCRAM_MECHANISM_SHA_256 }");
   v1::UserChange removal;

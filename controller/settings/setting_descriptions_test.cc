@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "common/base/protobuf/printing.h"
 #include "controller/core/core_harness.h"
 
 namespace conclave::controller {
@@ -28,9 +29,9 @@ TEST(SettingDescriptionsTest, DoesNotGuessTheFileOfASilentBroker) {
   const auto setting =
       std::ranges::find(response.settings(), "num.partitions", &v1::SettingDescription::key);
   ASSERT_EQ(setting->values_size(), 2);
-  EXPECT_EQ(setting->values(0).ShortDebugString(),
+  EXPECT_EQ(MessageAsText(setting->values(0)),
             "value: \"5\" origin: CONFIG_ORIGIN_BROKER_FILE broker_ids: 1");
-  EXPECT_EQ(setting->values(1).ShortDebugString(),
+  EXPECT_EQ(MessageAsText(setting->values(1)),
             "value: \"1\" origin: CONFIG_ORIGIN_DEFAULT broker_ids: 2");
 }
 

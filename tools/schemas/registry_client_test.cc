@@ -7,6 +7,7 @@
 
 #include "common/base/clock/system_clock.h"
 #include "common/base/error/error.h"
+#include "common/base/protobuf/printing.h"
 
 namespace conclave::tools::schemas {
 
@@ -25,7 +26,7 @@ TEST(RegistryClientTest, ReadsEachReferenceOnceAlsoInACycle) {
       {{"/schemas/ids/7", {200, R"({"schema":"A",)" + references}},
        {"/subjects/x%2fb/versions/2?deleted=true", {200, R"({"schema":"B",)" + references}}});
   ASSERT_TRUE(schema.ok()) << schema.status();
-  EXPECT_EQ(schema->ShortDebugString(),
+  EXPECT_EQ(MessageAsText(*schema),
             R"(format: "AVRO" files { name: "b" text: "B" } files { text: "A" })");
 }
 

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "common/base/error/error.h"
+#include "common/base/protobuf/printing.h"
 
 namespace conclave::kafka {
 namespace {
@@ -49,7 +50,7 @@ TEST(MembershipTranslation, NullAndEmptyDifferInAHeartbeat) {
   ConsumerGroupHeartbeatRequest request;
   request.group_id = "g";
   EXPECT_EQ(ErrorCodeOf(ToNative(request, 1).status()), v1::INVALID_REQUEST);
-  EXPECT_EQ(ToNative(request, 0)->ShortDebugString(), R"(group: "g")");
+  EXPECT_EQ(MessageAsText(*ToNative(request, 0)), R"(group: "g")");
   request.subscribed_topic_names.emplace();
   request.topic_partitions.emplace();
   EXPECT_TRUE(ToNative(request, 0)->has_topics());

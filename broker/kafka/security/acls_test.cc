@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "broker/kafka/testing/kafka_testing.h"
+#include "common/base/protobuf/printing.h"
 #include "common/network/rpc/security_methods.h"
 
 namespace conclave::kafka {
@@ -24,7 +25,7 @@ TEST_F(KafkaAclsTest, AnUnknownValueInAFilterDeletesNothing) {
   const DeleteAclsResponse response = Ask(3, request);
   EXPECT_EQ(response.filter_results.at(0).error_code, ErrorCode::kInvalidRequest);
   EXPECT_EQ(response.filter_results.at(1).matching_acls.at(0).pattern_type, 4);
-  EXPECT_EQ(received->at(0).ShortDebugString(),
+  EXPECT_EQ(MessageAsText(received->at(0)),
             "filters { resource_type: RESOURCE_TYPE_TOPIC name: \"t\" pattern: MATCH host: \"*\" "
             "deny: true }");
 }

@@ -5,6 +5,7 @@
 #include <cmath>
 
 #include "broker/kafka/testing/kafka_testing.h"
+#include "common/base/protobuf/printing.h"
 #include "common/network/rpc/security_methods.h"
 
 namespace conclave::kafka {
@@ -30,7 +31,7 @@ TEST_F(KafkaQuotasTest, RefusesUnknownTypesAndKeys) {
     EXPECT_EQ(response.entries.at(i).error_code,
               i < 3 ? ErrorCode::kInvalidRequest : ErrorCode::kNone);
   EXPECT_EQ(
-      received->at(0).ShortDebugString(),
+      MessageAsText(received->at(0)),
       "changes { entity { user: \"\" } produce_bytes_per_second: 1024 fetch_bytes_per_second: 0 }");
 }
 
@@ -45,7 +46,7 @@ TEST_F(KafkaQuotasTest, TranslatesTheLimitsForRequestsAndConnections) {
   request.entries = {{{{"user", "u"}}, {{"request_percentage", 2.5, false}}},
                      {{{"ip", "10.0.0.1"}}, {{"connection_creation_rate", 7, false}}}};
   Ask(1, request);
-  EXPECT_EQ(received->at(0).ShortDebugString(),
+  EXPECT_EQ(MessageAsText(received->at(0)),
             "changes { entity { user: \"u\" } requests_per_second: 250 } "
             "changes { entity { ip: \"10.0.0.1\" } connections_per_second: 7 }");
 }

@@ -21,7 +21,7 @@ absl::Status Unknown(const std::string& what) {
                                 ". A newer version has written it; upgrade this node"));
 }
 
-absl::Status CheckMark(const std::string& name, FeatureLevel mark, FeatureLevel level) {
+absl::Status CheckMark(absl::string_view name, FeatureLevel mark, FeatureLevel level) {
   if (mark <= level) return absl::OkStatus();
   return MakeError(v1::UNSUPPORTED_VERSION,
                    absl::StrCat(name, " needs feature level ", mark, ", but the cluster has level ",

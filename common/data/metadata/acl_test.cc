@@ -4,6 +4,7 @@
 
 #include <functional>
 
+#include "common/base/protobuf/printing.h"
 #include "common/data/metadata/secrets.h"
 #include "common/data/metadata/testing.h"
 
@@ -51,7 +52,7 @@ TEST(SecretsTest, AreClearedAtAnyDepth) {
   credential.set_stored_key("k");
   credential.set_server_key("k");
   ClearSecrets(batch);
-  EXPECT_EQ(credential.ShortDebugString(), "iterations: 4096");
+  EXPECT_EQ(MessageAsText(credential), "iterations: 4096");
 }
 
 }  // namespace

@@ -7,6 +7,10 @@
 #include <grpcpp/security/auth_context.h>
 #include <grpcpp/security/server_credentials.h>
 #include <grpcpp/server_context.h>
+#include <grpcpp/version_info.h>
+#if __has_include(<grpc/credentials.h>)
+#include <grpc/credentials.h>
+#endif
 
 #include <cstdint>
 #include <string_view>
@@ -29,7 +33,13 @@ constexpr size_t kMaxPendingGrpcLogins = 256;
 // bad. Its C interface asks a function for each connection.
 class ReloadingCredentials : public grpc::ServerCredentials {
  public:
+#if GRPC_CPP_VERSION_MINOR == 51
   explicit ReloadingCredentials(std::shared_ptr<TlsFiles> files) : files_(std::move(files)) {}
+#else
+  // gRPC does not use the argument of its class, because this class overrides both methods.
+  explicit ReloadingCredentials(std::shared_ptr<TlsFiles> files)
+      : ServerCredentials(nullptr), files_(std::move(files)) {}
+#endif
 
   void SetAuthMetadataProcessor(const std::shared_ptr<grpc::AuthMetadataProcessor>&) override {}
 

@@ -31,7 +31,7 @@ void SetError(absl::StatusCode code, std::string message, ServerReflectionRespon
 // been added already.
 void AddWithImports(const FileDescriptor& file, std::set<std::string>& seen,
                     grpc::reflection::v1::FileDescriptorResponse& response) {
-  if (!seen.insert(file.name()).second) return;
+  if (!seen.emplace(file.name()).second) return;
   google::protobuf::FileDescriptorProto proto;
   file.CopyTo(&proto);
   response.add_file_descriptor_proto(proto.SerializeAsString());

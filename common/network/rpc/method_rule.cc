@@ -23,7 +23,7 @@ const google::protobuf::MethodDescriptor& DescriptorOf(const std::string& method
 MethodRule::MethodRule(const std::string& method) {
   const google::protobuf::MethodDescriptor& descriptor = DescriptorOf(method);
   name_ = descriptor.name();
-  const std::string& service = descriptor.service()->name();
+  const std::string_view service = descriptor.service()->name();
   is_administrative_ = service == "AdminService" || service == "SecurityService";
   access_ = descriptor.options().GetExtension(v1::access);
   CHECK(access_.callers() != v1::AccessRule::CALLERS_UNSPECIFIED)

@@ -1,12 +1,12 @@
 #include "common/security/access/audited_json.h"
 
 #include <google/protobuf/message.h>
-#include <google/protobuf/util/json_util.h>
 
 #include <memory>
 #include <vector>
 
 #include "common/base/bytes/utf8.h"
+#include "common/base/protobuf/printing.h"
 #include "common/data/metadata/secrets.h"
 
 namespace conclave::security {
@@ -53,11 +53,8 @@ std::string AuditedJson(const google::protobuf::Message& message) {
   copy->DiscardUnknownFields();
   ClearSecrets(*copy);
   ShortenTexts(*copy);
-  google::protobuf::util::JsonPrintOptions options;
-  options.preserve_proto_field_names = true;
-  std::string json;
-  const auto printed = google::protobuf::util::MessageToJsonString(*copy, &json, options);
-  return printed.ok() ? json : printed.ToString();
+  const auto json = MessageAsJson(*copy);
+  return json.ok() ? *json : json.status().ToString();
 }
 
 }  // namespace conclave::security

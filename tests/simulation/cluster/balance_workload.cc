@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/strings/match.h"
+#include "common/base/protobuf/printing.h"
 #include "common/network/rpc/admin_methods.h"
 #include "common/network/rpc/client.h"
 #include "controller/core/placement/rack_rule.h"
@@ -115,7 +116,7 @@ void BalanceWorkload::DecommissionDirectory() {
 }
 
 void BalanceWorkload::Decommission(v1::DecommissionBrokerRequest request) {
-  plane_.WriteTrace("decommission " + request.ShortDebugString());
+  plane_.WriteTrace("decommission " + MessageAsText(request));
   Send<v1::DecommissionBrokerRequest, v1::DecommissionBrokerResponse>(
       admin_methods::kDecommissionBroker, request, [&coverage = coverage_](const auto& response) {
         coverage.Count("decommissions begun", response.ok());

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/status/statusor.h"
+#include "common/base/protobuf/printing.h"
 #include "common/base/types/time.h"
 #include "common/network/bucket/bucket.h"
 #include "common/network/bucket/bucket_error.h"
@@ -107,7 +108,7 @@ bool BucketWorkload::Repeat(const Method<Request, Response>& method, const Reque
     const absl::StatusOr<Response>& response = **answer;
     if (response.ok() && accepts(*response)) return true;
     if (cluster_.scheduler().now() >= until) {
-      cluster_.plane().WriteTrace(response.ok() ? response->ShortDebugString()
+      cluster_.plane().WriteTrace(response.ok() ? MessageAsText(*response)
                                                 : Describe(response.status()));
       break;
     }

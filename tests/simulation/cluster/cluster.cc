@@ -10,6 +10,7 @@
 #include "broker/tier/tier_reader.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/base/protobuf/printing.h"
 #include "common/data/config/topic_config.h"
 #include "common/data/record/batch_check.h"
 #include "common/data/record/batch_header.h"
@@ -193,7 +194,7 @@ std::string Cluster::Reassign(const v1::ReassignPartitionsRequest& request) {
 }
 
 void Cluster::ReassignLater(const v1::ReassignPartitionsRequest& request) {
-  plane_.WriteTrace("reassign " + request.ShortDebugString());
+  plane_.WriteTrace("reassign " + MessageAsText(request));
   admin_->ReassignPartitions(request, [](const absl::StatusOr<v1::ReassignPartitionsResponse>&) {});
 }
 

@@ -3,6 +3,7 @@
 #include <iterator>
 #include <utility>
 
+#include "common/base/protobuf/printing.h"
 #include "common/network/rpc/admin_methods.h"
 #include "common/network/rpc/client.h"
 
@@ -53,7 +54,7 @@ void SettingsWorkload::Change(const std::string& name, const std::string& key,
     (*request.mutable_set())[key] = value;
   }
   control_sim::ControlPlane& plane = cluster_.plane();
-  plane.WriteTrace("settings " + request.ShortDebugString());
+  plane.WriteTrace("settings " + MessageAsText(request));
   CallMethod(cluster_.transport(),
              control_sim::ControlPlane::EndpointTextOf(plane.AnyBroker(random())),
              admin_methods::kAlterBrokerConfigs, request,

@@ -3,6 +3,8 @@
 #include <iomanip>
 #include <sstream>
 
+#include "common/base/protobuf/printing.h"
+
 namespace conclave::raft::sim {
 namespace {
 
@@ -72,7 +74,7 @@ std::string Describe(const v1::RaftMessage& message) {
       out << DescribeBody(message.snapshot_chunk());
       break;
     case Body::kSnapshotProgress:
-      out << "snapshot progress " << message.snapshot_progress().ShortDebugString();
+      out << "snapshot progress " << MessageAsText(message.snapshot_progress());
       break;
     case Body::kAnnouncement:
       out << "announcement";

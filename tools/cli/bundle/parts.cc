@@ -1,7 +1,5 @@
 #include "tools/cli/bundle/parts.h"
 
-#include <google/protobuf/util/json_util.h>
-
 #include <string>
 #include <utility>
 
@@ -9,6 +7,7 @@
 #include "common/base/bytes/printable.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/base/protobuf/printing.h"
 #include "common/network/rpc/admin_methods.h"
 #include "common/network/rpc/group_methods.h"
 #include "common/network/rpc/metadata_methods.h"
@@ -23,17 +22,12 @@ namespace {
 
 absl::Status AddAsJson(const std::string& path, const google::protobuf::Message& message,
                        BundleFiles& files) {
-  google::protobuf::util::JsonPrintOptions options;
-  options.add_whitespace = true;
-  options.always_print_primitive_fields = true;
-  options.preserve_proto_field_names = true;
-  std::string json;
-  const auto printed = google::protobuf::util::MessageToJsonString(message, &json, options);
-  if (!printed.ok()) {
+  const auto json = MessageAsJson(message, {.has_defaults = true, .is_indented = true});
+  if (!json.ok()) {
     return MakeError(v1::UNKNOWN_SERVER_ERROR,
-                     "cannot write the response as JSON: " + printed.ToString());
+                     "cannot write the response as JSON: " + json.status().ToString());
   }
-  files[path] = PrintableJson(json);
+  files[path] = PrintableJson(*json);
   return absl::OkStatus();
 }
 

@@ -1,4 +1,3 @@
-#include <google/protobuf/util/json_util.h>
 
 #include <algorithm>
 #include <iostream>
@@ -13,6 +12,7 @@
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/fs/posix_file_system.h"
+#include "common/base/protobuf/printing.h"
 #include "common/data/feature/level_gate.h"
 #include "common/data/metadata/image.h"
 #include "common/data/metadata/secrets.h"
@@ -60,15 +60,12 @@ void WriteIdsAsText(Document& json) {
 }
 
 Document ToJson(const google::protobuf::Message& message) {
-  google::protobuf::util::JsonPrintOptions options;
-  options.preserve_proto_field_names = true;
-  std::string text;
   const std::unique_ptr<google::protobuf::Message> shown(message.New());
   shown->CopyFrom(message);
   ClearSecrets(*shown);
-  const auto printed = google::protobuf::util::MessageToJsonString(*shown, &text, options);
-  if (!printed.ok()) return {{"unprintable", std::string(printed.message())}};
-  Document json = Document::parse(text);
+  const auto text = MessageAsJson(*shown);
+  if (!text.ok()) return {{"unprintable", std::string(text.status().message())}};
+  Document json = Document::parse(*text);
   WriteIdsAsText(json);
   return json;
 }

@@ -8,18 +8,16 @@
 #include "absl/strings/str_cat.h"
 #include "common/base/bytes/utf8.h"
 #include "common/base/error/error.h"
+#include "common/base/protobuf/printing.h"
 #include "glog/logging.h"
 
 namespace conclave::tools::console {
 
 std::string ToJson(const google::protobuf::Message& message) {
-  google::protobuf::util::JsonPrintOptions options;
-  options.always_print_primitive_fields = true;
-  std::string json;
-  const auto printed = google::protobuf::util::MessageToJsonString(message, &json, options);
-  LOG_IF(ERROR, !printed.ok()) << "cannot write a " << message.GetTypeName()
-                               << " as JSON: " << printed.ToString();
-  return json;
+  auto json = MessageAsJson(message, {.has_proto_names = false, .has_defaults = true});
+  LOG_IF(ERROR, !json.ok()) << "cannot write a " << message.GetTypeName()
+                            << " as JSON: " << json.status();
+  return std::move(json).value_or("");
 }
 
 size_t CountValuesAtMost(const std::string& json) {

@@ -51,12 +51,26 @@ const std::map<std::string, std::string>& UnregisteredFiles() {
 
 // Keeps the first error of the parser or of the pool.
 struct FirstError : protobuf::io::ErrorCollector, protobuf::DescriptorPool::ErrorCollector {
+#if GOOGLE_PROTOBUF_VERSION < 4022000
   void AddError(int line, int, const std::string& message) override {
-    if (text.empty()) text = absl::StrCat("line ", line + 1, ": ", message);
+    Keep(absl::StrCat("line ", line + 1), message);
   }
   void AddError(const std::string&, const std::string& element, const protobuf::Message*,
                 ErrorLocation, const std::string& message) override {
-    if (text.empty()) text = absl::StrCat(element, ": ", message);
+    Keep(element, message);
+  }
+#else
+  void RecordError(int line, int, absl::string_view message) override {
+    Keep(absl::StrCat("line ", line + 1), message);
+  }
+  void RecordError(absl::string_view, absl::string_view element, const protobuf::Message*,
+                   ErrorLocation, absl::string_view message) override {
+    Keep(element, message);
+  }
+#endif
+
+  void Keep(absl::string_view place, absl::string_view message) {
+    if (text.empty()) text = absl::StrCat(place, ": ", message);
   }
 
   std::string text;
@@ -100,15 +114,20 @@ class ProtobufSchema {
     // does.
     const std::unique_ptr<protobuf::Message> message(factory_.GetPrototype(type)->New());
     if (!message->ParsePartialFromString(data.substr(static_cast<size_t>(input.CurrentPosition()))))
-      return MakeError(v1::INVALID_RECORD, "it is not a valid message " + type->full_name());
+      return MakeError(v1::INVALID_RECORD,
+                       absl::StrCat("it is not a valid message ", type->full_name()));
     protobuf::util::JsonPrintOptions options;
+#if GOOGLE_PROTOBUF_VERSION < 5026000
     options.always_print_primitive_fields = true;
+#else
+    options.always_print_fields_with_no_presence = true;
+#endif
     options.preserve_proto_field_names = true;
     std::string json;
     const auto printed = protobuf::util::BinaryToJsonString(
         resolver_.get(), absl::StrCat(kTypeUrlPrefix, "/", type->full_name()),
         message->SerializePartialAsString(), &json, options);
-    if (!printed.ok()) return MakeError(v1::INVALID_RECORD, printed.message().ToString());
+    if (!printed.ok()) return MakeError(v1::INVALID_RECORD, std::string(printed.message()));
     return CompactJson(json);
   }
 
