@@ -10,6 +10,7 @@ namespace conclave::tier {
 namespace {
 
 constexpr Duration kPrefetchLifetime = Duration::Seconds(30);
+constexpr Duration kUnusedPartLifetime = Duration::Seconds(60);
 constexpr size_t kMaxWaitingParts = 10'000;
 
 }  // namespace
@@ -99,6 +100,7 @@ PartCache::Entry& PartCache::Add(AnyPart part) {
 }
 
 void PartCache::MarkUsed(Entry& entry) {
+  entry.used_at = client_.executor().clock().Now();
   if (entry.value != nullptr)
     used_.splice(used_.end(), entry.is_unread ? unread_ : used_, entry.place);
   if (std::exchange(entry.is_unread, false)) unread_bytes_ -= entry.part.weight;
@@ -106,16 +108,31 @@ void PartCache::MarkUsed(Entry& entry) {
 
 void PartCache::ReleaseOldPrefetches() {
   const MonotonicTime now = client_.executor().clock().Now();
-  while (!unread_.empty() && unread_.front()->loaded_at + kPrefetchLifetime <= now)
+  while (!unread_.empty() && unread_.front()->used_at + kPrefetchLifetime <= now)
     MarkUsed(*unread_.front());
 }
 
+void PartCache::ScheduleExpiry() {
+  if (entries_.empty() || std::exchange(is_expiry_scheduled_, true)) return;
+  auto expire = [this] {
+    is_expiry_scheduled_ = false;
+    ReleaseOldPrefetches();
+    const MonotonicTime now = client_.executor().clock().Now();
+    while (!used_.empty() && used_.front()->used_at + kUnusedPartLifetime <= now)
+      RemoveLeastRecentlyUsed();
+    ScheduleExpiry();
+  };
+  client_.executor().PostAfter(kUnusedPartLifetime, lifetime_.Guard(std::move(expire)));
+}
+
+void PartCache::RemoveLeastRecentlyUsed() {
+  used_bytes_ -= used_.front()->part.weight;
+  entries_.erase(entries_.find(used_.front()->part.id));
+  used_.pop_front();
+}
+
 bool PartCache::MakeRoom(size_t bytes) {
-  while (used_bytes_ + bytes > capacity_bytes_ && !used_.empty()) {
-    used_bytes_ -= used_.front()->part.weight;
-    entries_.erase(entries_.find(used_.front()->part.id));
-    used_.pop_front();
-  }
+  while (used_bytes_ + bytes > capacity_bytes_ && !used_.empty()) RemoveLeastRecentlyUsed();
   return used_bytes_ + bytes <= capacity_bytes_;
 }
 
@@ -150,9 +167,10 @@ void PartCache::Finish(Entry& entry) {
   --downloads_;
   if (value.ok()) {
     entry.value = *value;
-    entry.loaded_at = client_.executor().clock().Now();
+    entry.used_at = client_.executor().clock().Now();
     std::list<Entry*>& list = entry.is_unread ? unread_ : used_;
     entry.place = list.insert(list.end(), &entry);
+    ScheduleExpiry();
   } else {
     MarkUsed(entry);
     used_bytes_ -= entry.part.weight;

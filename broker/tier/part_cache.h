@@ -40,6 +40,7 @@ struct Part : AnyPart {};
 // Downloads parts of objects, and keeps the recently used ones in memory. All readers of a part
 // share one download. The cache reserves the memory of a part before it downloads it, so downloads
 // wait if the memory is used up. It keeps no errors, and downloads a damaged part a second time.
+// It frees a part that nobody has used for one to two minutes, such as one of a deleted topic.
 //
 // Not thread-safe; use it on the executor of `client`. Both must outlive the futures.
 class PartCache {
@@ -84,7 +85,8 @@ class PartCache {
     std::vector<Future<Loaded<void>>::Promise> readers;
     // True if the part was prefetched, and no reader has asked for it yet.
     bool is_unread = false;
-    MonotonicTime loaded_at;
+    // The time of the download or of the last use, whichever is later.
+    MonotonicTime used_at;
     // The place of a loaded entry in `unread_` or in `used_`.
     std::list<Entry*>::iterator place;
   };
@@ -100,6 +102,8 @@ class PartCache {
   Entry& Add(AnyPart part);
   void MarkUsed(Entry& entry);
   void ReleaseOldPrefetches();
+  void ScheduleExpiry();
+  void RemoveLeastRecentlyUsed();
   // Removes the least recently used values until `bytes` fit. Returns false if they do not.
   bool MakeRoom(size_t bytes);
   void StartWaiting();
@@ -130,6 +134,7 @@ class PartCache {
   size_t used_bytes_ = 0;
   size_t unread_bytes_ = 0;
   size_t downloads_ = 0;
+  bool is_expiry_scheduled_ = false;
   Lifetime lifetime_;
 };
 

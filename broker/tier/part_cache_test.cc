@@ -41,6 +41,19 @@ class PartCacheTest : public testing::Test {
   PartCache cache_{world_.client, 40};
 };
 
+TEST_F(PartCacheTest, FreesThePartsThatNobodyUses) {
+  ASSERT_EQ(Load(1), absl::OkStatus());
+  ASSERT_TRUE(cache_.Prefetch({PartOf(2)}));
+  for (int i = 0; i < 6; ++i) {
+    ASSERT_EQ(Load(3), absl::OkStatus());
+    world_.scheduler.RunFor(Duration::Seconds(30));
+  }
+  EXPECT_EQ(Gets(), 3u);
+  EXPECT_EQ(cache_.used_bytes(), 10u);
+  world_.scheduler.RunFor(Duration::Seconds(120));
+  EXPECT_EQ(cache_.used_bytes(), 0u);
+}
+
 TEST_F(PartCacheTest, ReadersShareADownloadEvenIfTheFirstOneLeaves) {
   { const auto cancelled = cache_.Load(PartOf(1)); }
   auto second = cache_.Load(PartOf(1));

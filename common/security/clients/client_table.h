@@ -40,6 +40,10 @@ class ClientTable {
   void Update(const ClientKeyView& key, MonotonicTime now, Function update) {
     Stripe& stripe = StripeOfThisThread();
     const MutexLock lock(stripe.mutex);
+    if (now >= stripe.next_expiry) {
+      stripe.next_expiry = now + kExpiryInterval;
+      Expire(stripe.clients, now);
+    }
     update(FindOrAdd(stripe.clients, key, now));
   }
 
@@ -52,10 +56,13 @@ class ClientTable {
   uint64_t evictions() const { return evictions_; }
 
  private:
+  static constexpr Duration kExpiryInterval = Duration::Seconds(60);
+
   // The alignment keeps the locks of two threads out of one cache line.
   struct alignas(64) Stripe {
     Mutex mutex;
     Clients clients ABSL_GUARDED_BY(mutex);
+    MonotonicTime next_expiry ABSL_GUARDED_BY(mutex);
   };
 
   Stripe& StripeOfThisThread();

@@ -14,6 +14,14 @@ void CountFor(ClientTable& table, const std::string& user, const std::string& id
                [&](ClientActivity& activity) { activity.Add(counts); });
 }
 
+TEST(ClientTableTest, ForgetsIdleClientsEvenIfNobodyReadsIt) {
+  ClientTable table;
+  CountFor(table, "ada", "idle", {.requests = 1});
+  table.Update(ClientKeyView{.user = "bob"}.Hashed(), MonotonicTime() + ClientTable::kMaxIdle,
+               [](ClientActivity&) {});
+  EXPECT_EQ(table.size(), 1u);
+}
+
 TEST(ClientTableTest, AFloodOfIdsKeepsTheBusyClientAndCountsForItsUser) {
   ClientTable table;
   for (int i = 0; i < 50'000; ++i) {
