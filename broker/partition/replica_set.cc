@@ -364,23 +364,23 @@ void ReplicaSet::ApplyPartition(const PartitionId& id) {
   const v1::LinkRecord* link = image_.links().Find(image_.links().CopyingLinkOf(id.topic));
   replica->SetLink(link == nullptr ? "" : link->name());
   // OnTruncated() applies the role afterwards.
-  if (!replica->is_truncating() && !Rewind(*replica)) ApplyRole(*topic, *partition, *replica);
+  if (!replica->is_truncating() && !PostponeRole(*replica)) ApplyRole(*topic, *partition, *replica);
 }
 
-bool ReplicaSet::Rewind(Replica& replica) {
+bool ReplicaSet::PostponeRole(Replica& replica) {
   const v1::LinkRewind& rewind = image_.links().CopyOf(replica.id()).rewind();
-  if (rewind.leader_epoch() == 0) return false;
-  const LeaderEpoch epoch(rewind.leader_epoch());
-  const bool must_rewind = replica.MustRewind(Offset(rewind.offset()), epoch);
-  // After a crash, a stored high watermark from before the rewind would declare new records
+  const bool must_rewind =
+      rewind.leader_epoch() != 0 &&
+      replica.MustRewind(Offset(rewind.offset()), LeaderEpoch(rewind.leader_epoch()));
+  // After a crash, a stored high watermark from before a truncation would declare new records
   // committed.
   if (!must_rewind &&
-      (replica.log().last_epoch() >= epoch || !checkpointer_.CorrectHighWatermark(replica)))
+      !(replica.log().truncation_announced() && checkpointer_.CorrectHighWatermark(replica)))
     return false;
   receiver_.End(replica.id());
   replica.EndRole();
   if (must_rewind) replica.Rewind(Offset(rewind.offset()));
-  if (!replica.is_truncating()) postponed_rewinds_.insert(replica.id());
+  if (!replica.is_truncating()) postponed_roles_.insert(replica.id());
   return true;
 }
 
@@ -566,8 +566,8 @@ void ReplicaSet::EverySecond() {
   if (!lease_.IsMetadataCurrent()) EndFollowerReads();
   if (run_state_.IsRunning() && has_roles_) {
     FreeUploadedSpace();
-    if (!postponed_rewinds_.empty()) {
-      for (const PartitionId& id : std::exchange(postponed_rewinds_, {})) ApplyPartition(id);
+    if (!postponed_roles_.empty()) {
+      for (const PartitionId& id : std::exchange(postponed_roles_, {})) ApplyPartition(id);
       reporter_.Update();
       if (observer_) observer_(nullptr);
     }

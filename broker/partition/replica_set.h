@@ -229,8 +229,9 @@ class ReplicaSet {
   void Apply(const MetadataDelta& delta);
   void ApplyBrokers();
   void ApplyPartition(const PartitionId& id);
-  // Returns true if the replica can have no role before it has rewound its log for a link.
-  bool Rewind(Replica& replica);
+  // Ends the role of the replica and returns true if it must first rewind its log for a link, or
+  // wait until a lower high watermark is stored.
+  bool PostponeRole(Replica& replica);
   void ApplyRole(const Topic& topic, const Partition& partition, Replica& replica);
   void BecomeLeader(const Topic& topic, const Partition& partition, Replica& replica);
   void BecomeFollower(const Partition& partition, Replica& replica);
@@ -289,7 +290,7 @@ class ReplicaSet {
   // The step of the barrier that all shards must reach before this one creates a log.
   uint64_t step_ = 2;
   bool is_refreshing_set_aside_ = false;
-  std::set<PartitionId> postponed_rewinds_;
+  std::set<PartitionId> postponed_roles_;
   // Set while a clean stop waits for running work.
   OnClosed on_closed_;
 };

@@ -86,6 +86,35 @@ TEST_P(FlushScenario, R19WithReplicatedACompleteReplicaLeadsInsteadOfOneThatStop
   ExpectWholeAndNothingLost();
 }
 
+TEST_P(FlushScenario, AStoredHighWatermarkFromBeforeAnUncleanElectionCommitsNoNewRecord) {
+  MakeTopic({});
+  const int former = cluster_.LeaderOf("t", 0);
+  const int behind = Others(former)[0];
+  plane().Kill(behind);
+  ASSERT_TRUE(cluster_.RunUntil(kTimeout, [&] { return IsrSize() == 2; }));
+  SendMany(former);
+  cluster_.RunFor(Duration::Seconds(10));
+  for (const int broker : Others(behind)) plane().Kill(broker);
+  plane().Start(behind);
+  cluster_.RunFor(Duration::Seconds(15));
+  cluster_.ExcuseLoss("t", 0);
+  ASSERT_EQ(cluster_.Alter("t", {{"min.insync.replicas", "3"}}), "");
+  ASSERT_EQ(cluster_.ElectUncleanly("t", 0), "");
+  ASSERT_TRUE(cluster_.RunUntil(kTimeout, [&] { return cluster_.LeaderOf("t", 0) == behind; }));
+  cluster_.RunFor(Duration::Seconds(1));
+  Send(behind, "two replicas cannot commit this", v1::ACKS_LEADER);
+  const auto has_the_record = [&] {
+    return plane().IsServing(former) && ReplicaOn(former).log().log_end() == Offset(1);
+  };
+  plane().Start(former);
+  ASSERT_TRUE(cluster_.RunUntil(kTimeout, has_the_record));
+  plane().Kill(former);
+  plane().Start(former);
+  ASSERT_TRUE(cluster_.RunUntil(kTimeout, has_the_record));
+  EXPECT_EQ(ReplicaOn(behind).high_watermark(), Offset(0));
+  EXPECT_EQ(ReplicaOn(former).high_watermark(), Offset(0));
+}
+
 TEST_P(FlushScenario, WithReplicatedAnAcknowledgementWaitsForNoSync) {
   MakeTopic({{"flush.policy", "replicated"}, {"flush.ms", "3600000"}});
   const int leader = cluster_.LeaderOf("t", 0);
