@@ -1,5 +1,6 @@
 #include "common/network/grpc/grpc_convert.h"
 
+#include <glog/logging.h>
 #include <grpcpp/support/slice.h>
 
 #include <memory>
@@ -57,7 +58,7 @@ grpc::Status ToGrpcStatus(const absl::Status& status) {
   v1::StatusDetails details;
   details.set_code(static_cast<int>(status.code()));
   details.set_message(error.message());
-  details.add_details()->PackFrom(error);
+  CHECK(details.add_details()->PackFrom(error));
   // gRPC and absl use the same numbers for status codes.
   return grpc::Status(static_cast<grpc::StatusCode>(status.code()), error.message(),
                       details.SerializeAsString());

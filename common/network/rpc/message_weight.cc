@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <tuple>
 
 #include "common/base/budget/request_weight.h"
 #include "common/base/buffer/buffer_input_stream.h"
@@ -29,7 +30,7 @@ constexpr int kMaxMapEntries = 1000;
 class Scale {
  public:
   explicit Scale(const Buffer& bytes) : stream_(bytes), in_(&stream_) {
-    in_.PushLimit(static_cast<int>(bytes.size()));
+    std::ignore = in_.PushLimit(static_cast<int>(bytes.size()));
   }
 
   const MessageWeight& weight() const { return weight_; }
