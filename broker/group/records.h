@@ -76,8 +76,8 @@ struct StoredOffset {
   // When the coordinator noticed that the group has members, but none of them reads this topic. The
   // offset expires one retention time later. A commit clears this field.
   std::optional<WallTime> unread_since = std::nullopt;
-  // Identifies the last restore from a bucket that the topic had before this offset was committed;
-  // 0 if it had none. See RestoredEnd.
+  // Identifies the last restore from a bucket, or the last rewind by a link, that the topic had
+  // before this offset was committed; 0 if it had none. See RestoredEnd and rewound_offsets.h.
   LeaderEpoch restore_epoch{0};
   // The link that was copying the topic when a client committed this offset; otherwise 0.
   uint64_t moved_from_link = 0;

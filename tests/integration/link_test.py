@@ -111,6 +111,14 @@ class PlainLinkTest(LinkCase):
         self.old.must(*back, "--yes")
         self.expect_copy(self.new, self.old, "back", "ledger")
 
+    def test_the_way_back_names_the_records_that_the_old_cluster_has_deleted(self):
+        self.link("trail")
+        self.new.must("link", "promote", "trail")
+        self.old.must("topic", "delete-records", "trail", "--partition", 0, "--before", 4)
+        self.old.must("link", "create", "trail", *origin(self.new), "--topics", "trail", "--take-over", "--yes")
+        self.addCleanup(self.old.cli, "link", "delete", "trail", "--yes")
+        wait_until(lambda: "trail-0 lacks the offsets 0 to 3" in str(status(self.old, "trail")), "the link names them")
+
     def test_settings_change_and_mistakes_are_explained(self):
         self.link("first")
         self.old.must("topic", "create", "second")
@@ -178,6 +186,17 @@ class SecuredLinkTest(LinkCase):
 
     def may(self, operation, *resource):
         return self.new.cli("acl", "explain", "--user", "shop", "--operation", operation, *resource).returncode == 0
+
+    def test_a_source_cannot_change_the_acls_of_a_group_of_this_cluster(self):
+        self.old.must("topic", "create", "orders")
+        self.new.must("acl", "add", "--user", "accountant", "--operation", "read", "--group", "ours")
+        for group in ("ours", "theirs"):
+            self.old.must("offsets", "set", group, "orders", "--to", "end")
+            self.old.must("acl", "add", "--user", "shop", "--operation", "read", "--group", group)
+        self.new.must("link", "create", "old", *self.login)
+        wait_until(lambda: self.may("read", "--group", "theirs"), "the other group's ACL is copied")
+        wait_until(lambda: "it has ACLs of its own here" in str(status(self.new, "old")), "the link names the group")
+        self.assertFalse(self.may("read", "--group", "ours"))
 
     def test_a_link_logs_in_copies_acls_and_keeps_its_secret(self):
         self.old.must("topic", "create", "orders", "--partitions", 4)

@@ -52,7 +52,8 @@ void SourceConnection::ContinueHandshake(const Buffer& frame) {
   absl::StatusOr<Buffer> request = handshake_->Continue(frame);
   if (!request.ok()) return Fail(request.status());
   if (!handshake_->is_complete()) return stream_->Send(*std::move(request));
-  // The second half of a session is left for the requests that wait at the broker.
+  // The connection logs in again after half of its SASL session. The other half is for the requests
+  // that wait at the broker.
   const auto lifetime = handshake_->session_lifetime();
   renewal_time_ = lifetime ? executor_.clock().Now() + *lifetime / 2 : MonotonicTime::Never();
   SendWaiting();

@@ -109,8 +109,7 @@ absl::StatusOr<BatchRange> CommittedBatches(const FetchedRecords& fetched, Offse
     if (!batch.ok() || !*batch) return range;
     const BatchHeader header = (*batch)->header;
     // The CRC does not cover the base offset. Kafka reads the last stable offset before the
-    // records, so
-    // the next fetch accepts a correct batch.
+    // records, so the next fetch accepts a correct batch.
     if (header.base_offset >= std::min(fetched.bounds.end, fetched.bounds.stable_end)) return range;
     position += (*batch)->bytes.size();
     for (; next_aborted != fetched.aborted.end() &&

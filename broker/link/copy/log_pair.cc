@@ -44,7 +44,8 @@ Future<absl::StatusOr<LogPair>> LogPair::Open(SourceCluster& source, CopyTarget&
                                               int32_t partition) {
   CO_RETURN_IF_ERROR(co_await source.Refresh());
   const auto leader = source.metadata()->GetLeader(topic, source_topic_id, partition);
-  // The copy must be described first, because both logs may be growing.
+  // This reads the offsets of the copy before those of the source, because both logs may be
+  // growing.
   CO_ASSIGN_OR_RETURN(const CopyLog log, target.Describe());
   const auto bounds = co_await ReadBounds(source, {leader});
   CO_RETURN_IF_ERROR(bounds[0].status());

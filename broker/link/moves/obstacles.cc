@@ -25,7 +25,8 @@ std::string WhyNotComplete(const SourceEnd& before, const SourceEnd& after,
   if (after.bounds->stable_end < after.bounds->end)
     return absl::StrCat("the source has an open transaction at offset ",
                         after.bounds->stable_end.value(), "; wait for its end or its timeout");
-  // Producers may be waiting for the election, so the end says nothing about them.
+  // Producers may be waiting for the election, so an unchanged log end does not show that they have
+  // stopped.
   if (after.leader->epoch != before.leader->epoch)
     return "the source has just elected a new leader";
   if (copy == nullptr) return "its leader in this cluster has not answered";

@@ -106,7 +106,8 @@ Future<bool> Promotion::FindObstacles(const v1::PromoteLinkRequest& request) {
   const absl::Status synced = co_await SyncTheRest(request.topics().empty());
   if (!synced.ok()) found_.obstacles.emplace_back(synced.message());
   copies_ = co_await local_.DescribeCopies(link_.id());
-  // This is the last question to the source before the commit, so that few records can escape it.
+  // This is the last request to the source before the promotion, so producers have little time to
+  // write records that the copy misses.
   after_.ends = co_await ReadSourceEnds(**source_, topics_);
   std::set<std::string> groups;
   for (const Observation* each : {&before_, &after_}) {

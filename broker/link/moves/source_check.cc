@@ -62,7 +62,7 @@ Future<v1::CheckLinkResponse> SourceCheck::Run() {
     if (const absl::Status done = co_await (this->*step)(); !done.ok())
       problems_[std::string(done.message())];
   }
-  // A link works without the answers to these questions.
+  // A link also works if the source refuses these requests.
   for (const auto step :
        {&SourceCheck::AddSizes, &SourceCheck::CheckDefaults, &SourceCheck::AddUsers}) {
     if (const absl::Status done = co_await (this->*step)(); !done.ok())

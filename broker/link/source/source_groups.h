@@ -23,7 +23,7 @@ struct SourceGroup {
 
   bool has_members = false;
   bool is_share_group = false;
-  // Why `offsets` may be incomplete.
+  // If this is an error, `offsets` may be incomplete.
   absl::Status error;
   // The committed offsets, by the name of the topic and the number of the partition.
   std::map<std::pair<std::string, int32_t>, Commit> offsets;

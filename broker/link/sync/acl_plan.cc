@@ -34,7 +34,7 @@ std::vector<const v1::Acl*> ApplyingAcls(const AclIndex& index,
   for (auto length = prefix_lengths.begin();
        length != prefix_lengths.end() && *length <= name.size(); ++length)
     add(name.substr(0, *length), true);
-  // The caller must know all that deny before it adds one that allows.
+  // The caller must know all ACLs that deny access before it adds one that allows access.
   std::ranges::stable_partition(applying, &v1::Acl::deny);
   return applying;
 }

@@ -18,7 +18,7 @@ namespace conclave::link {
 
 using AclResource = std::pair<v1::ResourceType, std::string>;
 
-// Says which ACLs of a source a link copies.
+// Describes which ACLs of a source a link copies.
 struct AclPlan {
   // Gives each resource the ACLs that apply to it at the source, rewritten for exactly its name. A
   // resource gets no ACL that allows something unless it can get all that deny something. Returns

@@ -41,7 +41,7 @@ class LinkSync {
  private:
   Future<bool> Run();
   Future<absl::Status> RunRound(v1::LinkRecord link);
-  // Each of its steps runs even if an earlier one has failed.
+  // Each step of a round runs even if an earlier one has failed.
   Future<absl::Status> CopyAll(const LinkEnds& ends);
 
   const uint64_t link_;

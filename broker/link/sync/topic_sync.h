@@ -19,7 +19,8 @@ namespace conclave::link {
 inline constexpr size_t kTopicsAtOnce = 100;
 
 struct TopicOmissions {
-  // Why a selected topic is missing here, or does not follow the source, by the name of the topic.
+  // The reason why a selected topic is missing here, or does not follow the source, by the name of
+  // the topic.
   std::map<std::string, std::string> topics;
   // Each text names a setting whose value Conclave does not accept.
   std::vector<std::string> settings;

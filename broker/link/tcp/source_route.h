@@ -14,7 +14,7 @@ struct ssl_ctx_st;
 
 namespace conclave::link {
 
-// Has all that a stream needs to connect to a broker of a source without blocking.
+// Holds everything that a stream needs to connect to a broker of a source without blocking.
 struct SourceRoute {
   struct Address {
     sockaddr_storage bytes;

@@ -66,7 +66,7 @@ class SourceStream : public Stream, private SocketPoller::Watcher {
 
   SourceRoute route_;
   size_t next_address_ = 0;
-  // It ends an attempt to connect if the host has further addresses.
+  // This timer ends an attempt to connect if the host has further addresses.
   std::optional<TimerId> attempt_timer_;
   FileDescriptor socket_{-1};
   uint64_t poller_id_ = 0;

@@ -177,6 +177,17 @@ TEST_P(LinkScenario, CopiesATableAgainIfItHasMissedTombstones) {
   CheckSameRecords(link_);
 }
 
+TEST_P(LinkScenario, NoticesThatTheSourceHasShortenedTheLifeOfTombstonesDuringAPause) {
+  BeginCopy({{"cleanup.policy", "compact"}, {"min.cleanable.dirty.ratio", "0.01"}});
+  link_.invariants().SetCause(place_, v1::COPY_STATE_MISSED_TOMBSTONES, true);
+  link_.SetPaused(true);
+  RunFor(2);
+  ASSERT_EQ(source_.cluster().Alter(place_.topic, {{"delete.retention.ms", "20000"}}), "");
+  WriteFor(70);
+  link_.SetPaused(false);
+  link_.AwaitState(place_, v1::COPY_STATE_MISSED_TOMBSTONES, "the link trusts its old settings");
+}
+
 TEST_P(LinkScenario, ObeysItsPauseAndItsRateLimit) {
   constexpr size_t kRate = 20'000;
   BeginCopy();
