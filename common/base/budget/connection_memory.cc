@@ -5,10 +5,11 @@
 
 namespace conclave {
 
-// The mutex of the ConnectionMemory guards all members but `bytes`.
+// The mutex of the ConnectionMemory guards all members that are not atomic.
 struct ConnectionMemory::Account {
   std::string host;
   std::atomic<size_t> bytes = 0;
+  std::atomic<uint64_t> delivered_bytes = 0;
   // The number of registered connections, and the callbacks of those that are still open.
   int connections = 0;
   std::map<const void*, std::function<void()>> open;
@@ -28,6 +29,14 @@ void ConnectionMemory::Charge::Set(size_t bytes) {
   account_->bytes += bytes - before;
   const size_t used = memory_.used_ += bytes - before;
   if (bytes > before && used > memory_.limit_) memory_.MakeRoom(*account_);
+}
+
+void ConnectionMemory::Charge::CountDelivered(size_t bytes) {
+  if (account_ != nullptr) account_->delivered_bytes += bytes;
+}
+
+uint64_t ConnectionMemory::Charge::delivered_bytes() const {
+  return account_ == nullptr ? 0 : account_->delivered_bytes.load();
 }
 
 void ConnectionMemory::Add(const void* id, const std::string& peer, const std::string& host,

@@ -35,6 +35,11 @@ class ConnectionMemory {
     void Set(size_t bytes);
     size_t bytes() const { return bytes_; }
 
+    // All charges of a connection share a count of the received bytes that have reached their
+    // calls.
+    void CountDelivered(size_t bytes);
+    uint64_t delivered_bytes() const;
+
    private:
     ConnectionMemory& memory_;
     std::shared_ptr<Account> account_;

@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <unordered_map>
 
@@ -22,6 +23,7 @@
 #include "common/base/executor/mutex.h"
 #include "common/data/config/ip_address.h"
 #include "common/network/grpc/grpc_options.h"
+#include "common/network/grpc/limits/limited_connection.h"
 #include "common/network/sockets/socket_reference.h"
 
 #if GRPC_CPP_VERSION_MAJOR == 1 && GRPC_CPP_VERSION_MINOR == 51
@@ -83,30 +85,15 @@ class AcceptedConnections {
 
   void Add(const grpc_chttp2_transport* connection, const std::string& peer,
            SocketReference socket) {
-    const std::string host = HostOfPeer(peer);
-    if (!limits_.slots.Take(host)) {
-      ++limits_.refused_connections;
-      LOG_EVERY_T(WARNING, 5) << "refused the gRPC client at " << host << ", because "
-                              << limits_.slots.ExplainRefusal(host, "grpc.max.connections");
-      return socket.Shutdown();
-    }
-    limits_.memory.Add(connection, peer, host, [socket, host] {
-      LOG_EVERY_T(WARNING, 1)
-          << "closed a connection of the gRPC client at " << host
-          << ", because unfinished requests and unread responses have too many bytes, and it had "
-             "the most. Raise grpc.buffer.bytes if the client works correctly";
-      socket.Shutdown();
-    });
+    auto admitted = LimitedConnection::Admit(limits_, peer, socket);
+    if (admitted == nullptr) return;
     const MutexLock lock(mutex_);
-    peers_[connection] = peer;
+    peers_[connection] = std::move(admitted);
   }
 
   void Remove(const grpc_chttp2_transport* connection) {
     const MutexLock lock(mutex_);
-    const auto peer = peers_.extract(connection);
-    if (peer.empty()) return;
-    limits_.memory.Remove(connection, peer.mapped());
-    limits_.slots.Release(HostOfPeer(peer.mapped()));
+    peers_.erase(connection);
   }
 
   // Returns false if the stream has too many bytes.
@@ -115,12 +102,13 @@ class AcceptedConnections {
     const MutexLock lock(mutex_);
     const auto peer = peers_.find(connection);
     if (peer == peers_.end()) return true;
-    Unread& unread = streams_.try_emplace(stream, limits_.memory, peer->second).first->second;
+    Unread& unread =
+        streams_.try_emplace(stream, limits_.memory, peer->second->peer()).first->second;
     unread.bytes += bytes;
     unread.charge.Set(unread.charge.bytes() + bytes + kPieceOverheadBytes);
     if (unread.bytes <= kMaxUnreadBytes) return true;
     LOG_EVERY_T(WARNING, 5) << "closed a connection of the gRPC client at "
-                            << HostOfPeer(peer->second)
+                            << HostOfPeer(peer->second->peer())
                             << ", because it sends a message of more than 64 MiB";
     return false;
   }
@@ -151,7 +139,8 @@ class AcceptedConnections {
 
   GrpcLimits& limits_ = GrpcLimits::OfProcess();
   Mutex mutex_;
-  std::unordered_map<const grpc_chttp2_transport*, std::string> peers_ ABSL_GUARDED_BY(mutex_);
+  std::unordered_map<const grpc_chttp2_transport*, std::unique_ptr<LimitedConnection>> peers_
+      ABSL_GUARDED_BY(mutex_);
   std::unordered_map<const grpc_chttp2_stream*, Unread> streams_ ABSL_GUARDED_BY(mutex_);
 };
 
@@ -220,9 +209,5 @@ absl::variant<grpc_core::Pending, absl::Status> grpc_deframe_unprocessed_incomin
     AcceptedConnections::Get().RemoveMessage(stream, kMessagePrefixBytes + message->slices.length);
   return result;
 }
-
-#else
-
-bool conclave::AreGrpcConnectionsLimited() { return false; }
 
 #endif

@@ -277,10 +277,6 @@ absl::Status grpc_chttp2_rst_stream_parser_parse(void* parser, grpc_chttp2_trans
 static_assert(GRPC_CPP_VERSION_MAJOR > 1 || GRPC_CPP_VERSION_MINOR >= 60,
               "this version of gRPC lets any client exhaust the memory of a server");
 
-absl::Status conclave::CheckGrpcInputLimits() {
-  LOG(WARNING) << "grpc.buffer.bytes and grpc.max.connections have no effect, because this program "
-                  "was not built with gRPC 1.51";
-  return absl::OkStatus();
-}
+absl::Status conclave::CheckGrpcInputLimits() { return absl::OkStatus(); }
 
 #endif

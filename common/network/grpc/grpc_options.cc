@@ -18,6 +18,9 @@ namespace {
 // connection.
 constexpr int kKeepaliveTimeMs = 5'000;
 constexpr int kKeepaliveTimeoutMs = 5'000;
+// A current gRPC also needs this argument, or it waits a minute for the answer. gRPC 1.51 ignores
+// it.
+constexpr char kPingTimeoutArgument[] = "grpc.http2.ping_timeout_ms";
 
 // The maximum number of bytes that gRPC reads from a socket at once. With gRPC's default of 4 MiB,
 // the data has left the processor's fast caches before it is checked and written
@@ -47,6 +50,7 @@ grpc::ChannelArguments ClientChannelArguments() {
   args.SetInt(GRPC_ARG_DNS_MIN_TIME_BETWEEN_RESOLUTIONS_MS, 0);
   args.SetInt(GRPC_ARG_KEEPALIVE_TIME_MS, kKeepaliveTimeMs);
   args.SetInt(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, kKeepaliveTimeoutMs);
+  args.SetInt(kPingTimeoutArgument, kKeepaliveTimeoutMs);
   args.SetInt(GRPC_ARG_KEEPALIVE_PERMIT_WITHOUT_CALLS, 1);
   args.SetInt(GRPC_ARG_HTTP2_MAX_PINGS_WITHOUT_DATA, 0);
   args.SetInt(GRPC_ARG_TCP_MAX_READ_CHUNK_SIZE, kMaxReadBytes);
@@ -60,6 +64,9 @@ void ApplyServerOptions(grpc::ServerBuilder& builder, bool needs_login) {
   if (needs_login)
     builder.AddChannelArgument(GRPC_ARG_MAX_CONCURRENT_STREAMS, kMaxConcurrentStreams);
   builder.AddChannelArgument(GRPC_ARG_MAX_METADATA_SIZE, kMaxHeaderBytes);
+#ifdef GRPC_ARG_ABSOLUTE_MAX_METADATA_SIZE
+  builder.AddChannelArgument(GRPC_ARG_ABSOLUTE_MAX_METADATA_SIZE, kMaxHeaderBytes);
+#endif
   builder.SetMaxReceiveMessageSize(kMaxMessageBytes);
   builder.SetMaxSendMessageSize(-1);
   // gRPC would decompress a request without any limit. The server refuses such a request instead.
@@ -67,6 +74,7 @@ void ApplyServerOptions(grpc::ServerBuilder& builder, bool needs_login) {
   builder.AddChannelArgument(GRPC_ARG_TCP_MAX_READ_CHUNK_SIZE, kMaxReadBytes);
   builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIME_MS, kKeepaliveTimeMs);
   builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, kKeepaliveTimeoutMs);
+  builder.AddChannelArgument(kPingTimeoutArgument, kKeepaliveTimeoutMs);
   builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_PERMIT_WITHOUT_CALLS, 1);
   builder.AddChannelArgument(GRPC_ARG_HTTP2_MAX_PINGS_WITHOUT_DATA, 0);
   builder.AddChannelArgument(GRPC_ARG_HTTP2_MIN_RECV_PING_INTERVAL_WITHOUT_DATA_MS, 1'000);

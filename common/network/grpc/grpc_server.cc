@@ -6,15 +6,18 @@
 #include <grpcpp/security/server_credentials.h>
 #include <grpcpp/server.h>
 #include <grpcpp/server_builder.h>
+#include <grpcpp/version_info.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <sys/socket.h>
 
 #include <chrono>
+#include <optional>
 #include <set>
 #include <string_view>
 #include <utility>
 
+#include "common/base/budget/grpc_limits.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/process/file_descriptor.h"
@@ -23,6 +26,7 @@
 #include "common/network/grpc/grpc_listener_security.h"
 #include "common/network/grpc/grpc_options.h"
 #include "common/network/grpc/grpc_server_call.h"
+#include "common/network/grpc/limits/connection_watcher.h"
 #include "common/network/sockets/connection_acceptor.h"
 #include "common/network/sockets/foreign_bytes.h"
 #include "common/network/sockets/listening_sockets.h"
@@ -106,6 +110,8 @@ class GrpcServer : public Server {
     const CallIntake intake{generic_, calls_, poller_->queue(), methods_, security_};
     for (int i = 0; i < kAwaitedCalls; ++i) AwaitCall(intake);
     endpoint_ = ToString({listener->host, listening.port});
+    // With gRPC 1.51, grpc_connection_limits.cc counts the bytes exactly.
+    if (GRPC_CPP_VERSION_MINOR != 51) watcher_.emplace(GrpcLimits::OfProcess());
     acceptor_ = std::make_unique<ConnectionAcceptor>(
         std::move(listening.sockets),
         [this](int listener, int connection) { Take(listener, FileDescriptor(connection)); });
@@ -144,6 +150,7 @@ class GrpcServer : public Server {
                                  "kafka.listener";
     }
     if (!security_->Admit(connection.get())) return;
+    if (watcher_ && !watcher_->Admit(connection.get())) return;
     // Clients send their first bytes at once. One that has been silent for a second must use TLS.
     const bool uses_tls =
         security_->has_tls() && PeekFirstByte(connection.get()) != FirstByte::kOther;
@@ -166,6 +173,7 @@ class GrpcServer : public Server {
   std::unique_ptr<grpc::experimental::ExternalConnectionAcceptor> plain_connections_;
   std::unique_ptr<grpc::experimental::ExternalConnectionAcceptor> tls_connections_;
   std::unique_ptr<grpc::Server> server_;
+  std::optional<ConnectionWatcher> watcher_;
   std::unique_ptr<ConnectionAcceptor> acceptor_;
   std::string endpoint_;
 };

@@ -23,6 +23,12 @@
 namespace conclave::grpc_transport {
 namespace {
 
+size_t HeaderBytesOf(const grpc::ServerContext& context) {
+  size_t bytes = 0;
+  for (const auto& [name, value] : context.client_metadata()) bytes += name.size() + value.size();
+  return bytes;
+}
+
 MonotonicTime DeadlineOf(const grpc::ServerContext& context, const Clock& clock) {
   const auto deadline = context.deadline();
   if (deadline == std::chrono::system_clock::time_point::max()) return MonotonicTime::Never();
@@ -316,7 +322,7 @@ void ServerEnd::Accept(const ServerMethod& method) {
     OperationStarted();
     executor_ = method.executor;
     peer_ = call_->context->peer();
-    CountMemoryFor(peer_);
+    CountMemoryFor(peer_, HeaderBytesOf(*call_->context));
     deadline_ = DeadlineOf(*call_->context, executor_->clock());
     caller_ = CallerOf(*call_->context);
     sending_ = true;

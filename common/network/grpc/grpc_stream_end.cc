@@ -19,8 +19,9 @@ constexpr Duration kBusyWriteInterval = Duration::Microseconds(200);
 
 }  // namespace
 
-void StreamEnd::CountMemoryFor(const std::string& peer) {
+void StreamEnd::CountMemoryFor(const std::string& peer, size_t header_bytes) {
   charge_.emplace(GrpcLimits::OfProcess().memory, peer);
+  charge_->CountDelivered(header_bytes);
   UpdateCharge();
 }
 
@@ -68,6 +69,7 @@ void StreamEnd::OnRead(bool ok) {
   } else if (ok) {
     const size_t size = read_buffer_.Length() + kMessageOverheadBytes;
     undelivered_bytes_ += size;
+    if (charge_) charge_->CountDelivered(size);
     UpdateCharge();
     PostToHandler([message = FromByteBuffer(read_buffer_), size](StreamEnd& self,
                                                                  StreamHandler& handler) mutable {

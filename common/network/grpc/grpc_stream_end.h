@@ -99,7 +99,8 @@ class StreamEnd : public std::enable_shared_from_this<StreamEnd> {
     return write_running_ || !queue_.empty();
   }
   // Counts the call and its waiting messages for the connection of `peer` from now on.
-  void CountMemoryFor(const std::string& peer) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  void CountMemoryFor(const std::string& peer, size_t header_bytes)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   // Discards all messages that have not been passed to gRPC.
   void DropQueue() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   // Count the operations that have been passed to gRPC and have not completed.
