@@ -4,8 +4,7 @@
 #   docker build --tag conclave-dev --file .devcontainer/Dockerfile tools/lib
 #   docker run -it --init --shm-size=1g --volume "$PWD:/conclave" --workdir /conclave conclave-dev
 
-# Conclave is built and tested only on x86-64.
-FROM --platform=linux/amd64 docker.io/library/debian:12
+FROM docker.io/library/debian:12
 ENV LANG=C.UTF-8
 COPY common.sh packages /tmp/setup/tools/lib/
 RUN bash -c '. /tmp/setup/tools/lib/common.sh; install_test_packages' && rm -r /tmp/setup

@@ -1,6 +1,6 @@
 """Prints the man page of a program, made from the --help of the program and of all its commands.
 
-Usage: man_page.py PROGRAM SECTION VERSION
+Usage: man_page.py PROGRAM SECTION VERSION [EMULATOR...]
 """
 
 import os
@@ -14,6 +14,8 @@ PAGES = {"conclave": 1, "conclave-broker": 1, "conclave-controller": 1, "conclav
 LISTS = ("options:", "positionals:", "positional arguments:", "subcommands:")
 # A description begins in this column at the latest, also after a single space.
 DESCRIPTION_COLUMN = 30
+# The command that runs a program for another processor.
+EMULATOR = sys.argv[4:]
 
 
 def escape(text):
@@ -21,7 +23,7 @@ def escape(text):
 
 
 def read_help(program, command):
-    text = subprocess.run([program, *command, "--help"], stdout=subprocess.PIPE, text=True, check=True,
+    text = subprocess.run([*EMULATOR, program, *command, "--help"], stdout=subprocess.PIPE, text=True, check=True,
                           env={**os.environ, "COLUMNS": "1000"}).stdout
     return text.replace(program, os.path.basename(program)).splitlines()
 
@@ -83,4 +85,4 @@ def main(program, section, version):
 
 
 if __name__ == "__main__":
-    main(*sys.argv[1:])
+    main(*sys.argv[1:4])

@@ -1,8 +1,7 @@
-# Builds the archive that runs on any x86-64 Linux. tools/package reads this file.
+# Builds the archives that run on any Linux. tools/package reads this file.
 
-build_archive() {
-  prepare_programs
-  local top=$work/conclave-$version name libraries packages
+write_archive() {
+  local top=$work/$processor/conclave-$version name libraries packages
   mkdir -p "$top"/{bin,lib/loaders,libexec}
   for name in "${program_names[@]}"; do
     install tools/packaging/archive/launcher "$top/bin/$name"
@@ -14,16 +13,25 @@ build_archive() {
   # the machine's C library beside ours, so the archive also has the parts that they commonly use.
   # libcurl needs one of them anyway.
   libraries=$(libraries_of "$programs"/*)
-  libraries=$(printf '%s\n' "$libraries" /lib/x86_64-linux-gnu/lib{dl.so.2,resolv.so.2,rt.so.1} | sort -u)
+  libraries=$(printf '%s\n' "$libraries" "$sysroot/lib/$processor-linux-gnu"/lib{dl.so.2,resolv.so.2,rt.so.1} | sort -u)
   # shellcheck disable=SC2086
   {
     install -m 644 $libraries "$top/lib"
     packages=$(packages_of $libraries)
     copy_licences "$top/licenses" $packages
   }
-  install "$loader" "$top/lib"
+  install "$sysroot$loader" "$top/lib"
   write_completions "$top/share"
   copy_documents "$top"
   install -m 644 LICENSE "$top"
-  write_tar "$top" "$output/conclave-$version-linux-x86_64.tar.gz"
+  write_tar "$top" "$output/conclave-$version-linux-$processor.tar.gz"
+  cp "$top/licenses/sbom.cdx.json" "$output/conclave-$version-linux-$processor.cdx.json"
+}
+
+build_archive() {
+  local name
+  for name in "${processors[@]}"; do
+    prepare_programs "$name"
+    write_archive
+  done
 }

@@ -3,7 +3,7 @@
 
 build_deb() {
   install_packages build-essential debhelper
-  prepare_programs
+  prepare_programs "$(uname -m)"
   local source=$work/deb/conclave name role maintainer
   maintainer="${DEBFULLNAME:-$(git log -1 --format=%cn)} <${DEBEMAIL:-$(git log -1 --format=%ce)}>"
   copy_sources "$work/deb" tools/packaging/debian

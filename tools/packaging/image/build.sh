@@ -7,13 +7,13 @@ image_tools=(/bin/bash /usr/bin/curl /usr/bin/jq)
 # Writes the files that make the directory a small Linux system, with the image's user.
 write_image_system() {
   local image=$1 applet
-  mkdir -p "$image"/{dev,etc/ssl/certs,proc,run,sys,usr/bin,usr/lib/x86_64-linux-gnu,usr/lib64,var/lib}
+  mkdir -p "$image"/{dev,etc/ssl/certs,proc,run,sys,usr/bin,"usr/lib/$processor-linux-gnu",usr/lib64,var/lib}
   # Every user may write here, because a platform may run the image with any user id.
   mkdir -m 1777 "$image/tmp" "$image/var/lib/conclave"
   ln -s usr/bin usr/lib usr/lib64 "$image"
-  install /bin/busybox "$image/usr/bin"
-  for applet in $(/bin/busybox --list | grep -vx busybox); do ln -s busybox "$image/usr/bin/$applet"; done
-  install "$loader" "$image/usr/lib64"
+  install "$sysroot/bin/busybox" "$image/usr/bin"
+  for applet in $("${emulator[@]}" "$image/usr/bin/busybox" --list | grep -vx busybox); do ln -s busybox "$image/usr/bin/$applet"; done
+  install "$sysroot$loader" "$image$loader"
   install -m 644 /etc/os-release /etc/debian_version "$image/etc"
   # The bundle in /etc/ssl may contain private authorities of the machine that builds the image.
   awk 1 /usr/share/ca-certificates/mozilla/*.crt >"$image/etc/ssl/certs/ca-certificates.crt"
@@ -26,56 +26,42 @@ write_image_system() {
 
 # Writes all files of the image into a directory.
 write_image_files() {
-  local image=$1 libraries packages
+  local image=$1 tools=("${image_tools[@]/#/$sysroot}") libraries package packages
   write_image_system "$image"
-  install "$programs"/* "${image_tools[@]}" tools/packaging/image/conclave-entrypoint "$image/usr/bin"
+  install "$programs"/* "${tools[@]}" tools/packaging/image/conclave-entrypoint "$image/usr/bin"
   # Testcontainers starts Kafka's image with this path.
   mkdir -p "$image/etc/kafka/docker"
   ln -s /usr/bin/conclave-entrypoint "$image/etc/kafka/docker/run"
   install -D -m 644 -t "$image/usr/share/conclave/development" tools/packaging/image/{*.toml,kafka-variables.sh}
   install -D -m 644 LICENSE "$image/usr/share/doc/conclave/LICENSE"
-  libraries=$(libraries_of "$programs"/* /bin/busybox "${image_tools[@]}")
+  libraries=$(libraries_of "$programs"/* "$sysroot/bin/busybox" "${tools[@]}")
   # shellcheck disable=SC2086
   {
-    install -m 644 $libraries "$image/usr/lib/x86_64-linux-gnu"
-    packages="$(packages_of $libraries "${image_tools[@]}") busybox ca-certificates"
+    install -m 644 $libraries "$image/usr/lib/$processor-linux-gnu"
+    packages="$(packages_of $libraries "${tools[@]}") busybox ca-certificates"
     copy_licences "$image/usr/share/doc/conclave/licenses" $packages
   }
   # Vulnerability scanners read the versions of the packages from this directory.
   mkdir -p "$image/var/lib/dpkg/status.d"
-  # shellcheck disable=SC2086
-  dpkg-query --status $packages |
-    directory=$image/var/lib/dpkg/status.d awk -v RS= '{ print >(ENVIRON["directory"] "/" $2) }'
+  for package in $packages; do
+    sysroot=$(root_of "$package") query_packages --status "$package" >"$image/var/lib/dpkg/status.d/$package"
+  done
+  cp "$image/usr/share/doc/conclave/licenses/sbom.cdx.json" "$output/conclave-$version-image-$architecture.cdx.json"
 }
 
-# write_image_archive LAYOUT FILE: packs the image of an OCI layout with the index of `docker save`,
-# because older versions of Docker cannot load a layout. Only the layer is compressed: podman 4.3
-# sometimes fails to read a compressed archive.
-write_image_archive() {
-  local blobs=$1/blobs/sha256 manifest files
-  manifest=$(jq --raw-output '.manifests[0].digest | ltrimstr("sha256:")' "$1/index.json")
-  jq --arg name "conclave:$version" 'def file: .digest | ltrimstr("sha256:");
-    [{Config: .config | file, Layers: .layers | map(file), RepoTags: [$name]}]' "$blobs/$manifest" >"$blobs/manifest.json"
-  mapfile -t files < <(jq --raw-output '.[0] | .Config, .Layers[]' "$blobs/manifest.json")
-  tar --create --file "$2" --directory "$blobs" --mtime="@$SOURCE_DATE_EPOCH" --owner=0 --group=0 \
-    --numeric-owner --mode=644 manifest.json "${files[@]}"
-}
-
-build_image() {
-  install_packages busybox curl jq umoci
-  prepare_programs
-  local files=$work/image layout=$work/layout created
+# add_image LAYOUT: adds the image for the processor to an OCI layout.
+add_image() {
+  local files=$work/$processor/image name=$1:$architecture created
   write_image_files "$files"
   local tar=(tar --file "$work/layer.tar" --directory "$files" --sort=name --mtime="@$SOURCE_DATE_EPOCH" --numeric-owner)
   "${tar[@]}" --create --owner=0 --group=0 --anchored --exclude=./var/lib/conclave .
   "${tar[@]}" --append --owner=$image_user --group=$image_user ./var/lib/conclave
 
   created=$(date --utc --date "@$SOURCE_DATE_EPOCH" +%FT%TZ)
-  umoci init --layout "$layout"
-  umoci new --image "$layout:image"
-  umoci raw add-layer --image "$layout:image" --history.created "$created" \
+  umoci new --image "$name"
+  umoci raw add-layer --image "$name" --history.created "$created" \
     --history.created_by tools/package "$work/layer.tar"
-  umoci config --image "$layout:image" --no-history --created "$created" --os linux --architecture amd64 \
+  umoci config --image "$name" --no-history --created "$created" --os linux --architecture "$architecture" \
     --config.user "$image_user:$image_user" --config.entrypoint /usr/bin/conclave-entrypoint \
     --config.env PATH=/usr/bin --config.workingdir /var/lib/conclave --config.volume /var/lib/conclave \
     --config.exposedports 7400/tcp --config.exposedports 7480/tcp --config.exposedports 7500/tcp \
@@ -83,5 +69,20 @@ build_image() {
     --config.label org.opencontainers.image.title=Conclave \
     --config.label "org.opencontainers.image.version=$version" \
     --config.label "org.opencontainers.image.revision=$(git rev-parse HEAD)"
-  write_image_archive "$layout" "$output/conclave-$version-image.tar"
+}
+
+build_image() {
+  install_packages busybox curl jq umoci
+  local layout=$work/layout name
+  umoci init --layout "$layout"
+  for name in "${processors[@]}"; do
+    prepare_programs "$name"
+    add_image "$layout"
+  done
+  umoci gc --layout "$layout"
+  /usr/bin/python3 tools/packaging/image/write_index.py "$layout" "$version"
+  # Only the layers are compressed: podman 4.3 sometimes fails to read a compressed archive.
+  tar --create --file "$output/conclave-$version-image.tar" --directory "$layout" --sort=name \
+    --mtime="@$SOURCE_DATE_EPOCH" --owner=0 --group=0 --numeric-owner --mode=u=rwX,go=rX \
+    oci-layout index.json manifest.json blobs
 }
