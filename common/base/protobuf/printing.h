@@ -6,7 +6,6 @@
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "common/base/types/strong_int.h"
 
 namespace conclave {
 

@@ -11,7 +11,6 @@
 #include "common/base/budget/grpc_limits.h"
 #include "common/base/executor/cond_var.h"
 #include "common/base/executor/mutex.h"
-#include "common/base/types/strong_int.h"
 #include "common/network/grpc/limits/limited_connection.h"
 #include "common/network/grpc/limits/unread_estimate.h"
 #include "common/network/sockets/socket_reference.h"

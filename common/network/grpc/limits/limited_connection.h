@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "common/base/budget/grpc_limits.h"
-#include "common/base/types/strong_int.h"
 #include "common/network/sockets/socket_reference.h"
 
 namespace conclave {

@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <utility>
 
-#include "common/base/types/strong_int.h"
 #include "common/base/types/time.h"
 
 namespace conclave {
