@@ -15,7 +15,7 @@ absl::Status CheckItemCount(const google::protobuf::Message& request) {
     const google::protobuf::FieldDescriptor* field = type.field(i);
     const int count = field->is_repeated() ? request.GetReflection()->FieldSize(request, field) : 0;
     if (count <= kMaxOthers) continue;
-    const std::string_view name = field->name();
+    const absl::string_view name = field->name();
     const bool are_partitions = name == "partitions" || name == "offsets" || name == "forgotten";
     if (are_partitions && count <= kMaxPartitions) continue;
     return MakeError(v1::INVALID_REQUEST,
