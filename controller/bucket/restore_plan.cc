@@ -65,6 +65,18 @@ v1::NewTopic NewTopicFor(const MetadataImage& image, const v1::TopicBackup& back
   return topic;
 }
 
+// A user that exists keeps its passwords. It also gets its old roles, because they may restrict its
+// restored ACLs.
+v1::User RestoredUser(const v1::User& old, const v1::User* present) {
+  if (present == nullptr) return old;
+  v1::User user = *present;
+  for (const std::string& role : old.roles()) {
+    if (std::count(user.roles().begin(), user.roles().end(), role) == 0) user.add_roles(role);
+  }
+  std::sort(user.mutable_roles()->begin(), user.mutable_roles()->end());
+  return user;
+}
+
 }  // namespace
 
 absl::Status RestorePlan::Add(Batches batches) {
@@ -136,8 +148,8 @@ absl::Status RestorePlan::AddSettingsAndUsers(const v1::MetadataBackup& backup, 
     builder.Add(record);
   }
   for (const v1::User& user : backup.users()) {
-    *record.mutable_user() = user;
-    if (!image_.security().users->users().contains(user.name())) builder.Add(record);
+    *record.mutable_user() = RestoredUser(user, image_.security().users->Find(user.name()));
+    builder.Add(record);
   }
   AclSet acls = *image_.security().acls;
   for (const v1::Acl& acl : backup.acls()) {

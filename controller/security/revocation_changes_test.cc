@@ -10,7 +10,7 @@ TEST(RevocationChangesTest, OnlyLongExpiredCertificatesLeaveTheList) {
   RevocationList list;
   const auto revoke = [&](char digit, int64_t expiry_day, int64_t today) {
     v1::RevokeCertificateRequest request;
-    request.mutable_certificate()->set_id(std::string(64, digit));
+    request.mutable_certificate()->set_id(std::string(48, digit));
     request.mutable_certificate()->set_expires_unix_ms(expiry_day * kDayMs);
     Now now;
     now.wall = WallTime::FromUnixMillis(today * kDayMs);
@@ -23,7 +23,7 @@ TEST(RevocationChangesTest, OnlyLongExpiredCertificatesLeaveTheList) {
   EXPECT_EQ(list.size(), 3u);
   revoke('c', 99, 41);
   EXPECT_EQ(ListRevocations(list).certificates_size(), 2);
-  EXPECT_FALSE(list.Contains(std::string(64, 'b')));
+  EXPECT_FALSE(list.Contains(std::string(48, 'b')));
 }
 
 }  // namespace

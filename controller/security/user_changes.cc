@@ -83,9 +83,32 @@ absl::StatusOr<v1::User> ChangedUser(const UserSet& users, const v1::UserChange&
   return user;
 }
 
+std::set<std::string> RolesWithDenials(const AclSet& acls) {
+  std::set<std::string> roles;
+  for (const v1::Acl& acl : acls.ToList()) {
+    if (acl.deny() && acl.principal().starts_with(kRolePrefix))
+      roles.insert(acl.principal().substr(kRolePrefix.size()));
+  }
+  return roles;
+}
+
+// The roles of a user end with its last password, but a certificate or a token may have its name.
+absl::Status CheckKeepsDenials(const v1::User& user, const std::set<std::string>& denied_roles) {
+  for (const std::string& role : user.roles()) {
+    if (!user.credentials().empty() || !denied_roles.contains(role)) continue;
+    return MakeError(
+        v1::POLICY_VIOLATION,
+        absl::StrCat(
+            "the role ", role, " denies something to user ", user.name(),
+            ". Without that role, a certificate or a token with this name would gain permissions. "
+            "Deny the user itself if necessary, and run 'conclave user remove-role' first"));
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
 
-absl::StatusOr<Change<v1::AlterUsersResponse>> AlterUsers(const UserSet& users,
+absl::StatusOr<Change<v1::AlterUsersResponse>> AlterUsers(const UserSet& users, const AclSet& acls,
                                                           const v1::AlterUsersRequest& request,
                                                           const MakeCredential& make_credential,
                                                           Now now) {
@@ -95,6 +118,7 @@ absl::StatusOr<Change<v1::AlterUsersResponse>> AlterUsers(const UserSet& users,
   }
   std::map<std::string, int> mentions;
   for (const v1::UserChange& asked : request.changes()) ++mentions[asked.name()];
+  const std::set<std::string> denied_roles = RolesWithDenials(acls);
   Change<v1::AlterUsersResponse> change;
   BatchBuilder builder(now.wall);
   for (const v1::UserChange& asked : request.changes()) {
@@ -102,8 +126,9 @@ absl::StatusOr<Change<v1::AlterUsersResponse>> AlterUsers(const UserSet& users,
         mentions[asked.name()] == 1
             ? ChangedUser(users, asked, make_credential)
             : MakeError(v1::DUPLICATE_RESOURCE, "the request has several changes for this user");
-    *change.response.add_errors() = ErrorFromStatus(user.status());
-    if (!user.ok()) continue;
+    const absl::Status result = user.ok() ? CheckKeepsDenials(*user, denied_roles) : user.status();
+    *change.response.add_errors() = ErrorFromStatus(result);
+    if (!result.ok()) continue;
     v1::MetadataRecord record;
     *record.mutable_user() = *std::move(user);
     builder.Add(std::move(record));

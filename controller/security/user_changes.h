@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "absl/status/statusor.h"
+#include "common/data/metadata/acl_set.h"
 #include "common/data/metadata/security_metadata.h"
 #include "conclave/v1/security.pb.h"
 #include "controller/core/base/change.h"
@@ -14,7 +15,7 @@ namespace conclave::controller {
 using MakeCredential = std::function<v1::ScramCredential(const v1::NewPassword&)>;
 
 // Applies each change completely or not at all. A cluster has at most 100,000 users.
-absl::StatusOr<Change<v1::AlterUsersResponse>> AlterUsers(const UserSet& users,
+absl::StatusOr<Change<v1::AlterUsersResponse>> AlterUsers(const UserSet& users, const AclSet& acls,
                                                           const v1::AlterUsersRequest& request,
                                                           const MakeCredential& make_credential,
                                                           Now now);

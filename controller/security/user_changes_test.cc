@@ -28,7 +28,7 @@ class UserChangesTest : public testing::Test {
     v1::AlterUsersRequest request;
     for (int i = 0; i < times; ++i) *request.add_changes() = asked;
     const auto change = AlterUsers(
-        users_, request,
+        users_, AclSet(), request,
         [](const v1::NewPassword& password) {
           v1::ScramCredential credential;
           credential.set_mechanism(password.mechanism());

@@ -110,7 +110,7 @@ void AddSecurityMethods(MethodRegistrar& methods, ControllerCore& core) {
   const auto next = [&core] { return core.speculative().security(); };
   const auto committed = [&core] { return core.committed().security(); };
   methods.AddChange(security_methods::kAlterUsers, [next](const auto& request, Now now) {
-    return AlterUsers(*next().users, request, security::CredentialOf, now);
+    return AlterUsers(*next().users, *next().acls, request, security::CredentialOf, now);
   });
   methods.AddChange(security_methods::kCreateAcls, [next](const auto& request, Now now) {
     return CreateAcls(*next().acls, request, now);

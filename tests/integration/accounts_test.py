@@ -107,6 +107,17 @@ class AccountsTest(unittest.TestCase):
                                  *(f"--token-group={group}" for group in groups[-2:]))
             self.assertEqual(explained.stdout.split(":")[0], "Allowed" if is_allowed else "Denied")
 
+    def test_a_token_without_a_list_of_groups_escapes_no_denial(self):
+        self.cluster.must("acl", "add", "--user", "eve", "--admin")
+        member_of_none = self.kafka_with_token(self.issuer.token(sub="eve", groups=[]))
+        wait_until(lambda: self.sees_topic(member_of_none), "the ACL takes effect")
+        token = self.issuer.token(sub="eve")
+        self.assertFalse(self.sees_topic(self.kafka_with_token(token)))
+        self.assertIn("lists no groups", self.cli(self.with_token(token), "acl", "list").stderr)
+
+    def test_a_fingerprint_is_not_taken_for_the_id_of_a_certificate(self):
+        self.assertIn("48 hexadecimal digits", self.cli(self.admin, "cert", "revoke", "--id", "a" * 64).stderr)
+
     def test_kafka_s_protocol_manages_the_acls_of_groups(self):
         admin = self.kafka_with_token(self.issuer.token(groups=["staff"]))
         self.assertIn(("error_code", 0), admin.ask(
@@ -128,6 +139,7 @@ class AccountsTest(unittest.TestCase):
         must("user", "add-role", "bob", "guest")
         self.assertIn("lacks", consumer.communicate(timeout=60)[1])
         self.assertFalse(self.sees_topic(kafka))
+        self.assertIn("would gain permissions", self.cli(self.admin, "user", "remove", "bob").stderr)
         self.assertIn("lacks the permission alter", self.cli(bob, "user", "remove-role", "bob", "guest").stderr)
         self.assertEqual([change["name"] for change in must("apply", exported)["changes"]], ["guest of user bob"])
         wait_until(lambda: self.sees_topic(kafka), "the denial has ended")

@@ -158,7 +158,7 @@ class BucketTest(unittest.TestCase):
         cluster.must("acl", "add", "--user", "ann", "--operation", "read", "--topic", "t")
         cluster.must("user", "add", "ann", stdin="correct horse")
         cluster.must("user", "add-role", "ann", "readers")
-        cluster.must("cert", "revoke", "--id", "a" * 64)
+        cluster.must("cert", "revoke", "--id", "a" * 48)
         cluster.must("bucket", "flush")
         return cluster
 
@@ -170,7 +170,7 @@ class BucketTest(unittest.TestCase):
         self.assertEqual({it["topic"]: it["committed"] for it in group["offsets"]}, {"t": 100, "plain": 0})
         self.assertIn("ann", json.dumps(cluster.json("acl", "list")))
         self.assertEqual(cluster.json("user", "list")["users"][0]["roles"], ["readers"])
-        self.assertIn("a" * 64, cluster.must("cert", "revoked"))
+        self.assertIn("a" * 48, cluster.must("cert", "revoked"))
 
     def test_a_restore_takes_the_bucket_from_a_running_cluster(self):
         old = self.fill_for_restore()

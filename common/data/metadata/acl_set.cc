@@ -119,12 +119,9 @@ bool AclSet::Applies(const Entry& entry, const Request& request) {
 
 AclSet::Found AclSet::Find(const Request& request, bool literal_name) const {
   Found best;
-  for (size_t i = 0; i < kOwnPrincipals + request.memberships.size(); ++i) {
-    const std::string_view principal = PrincipalAt(request, i);
+  const auto search = [&](std::string_view principal, bool may_allow) {
     const Patterns* patterns = FindPatterns(principal, request.type);
-    if (patterns == nullptr) continue;
-    // A user whose name only looks like a subject must not get the permissions of that certificate.
-    const bool may_allow = principal == request.subject || !IsSubject(UserNameIn(principal));
+    if (patterns == nullptr) return;
     const auto consider = [&](const ByName::value_type& named, bool prefixed) {
       for (const Entry& entry : named.second) {
         const bool would_win = best.entry == nullptr || (entry.deny && !best.entry->deny);
@@ -138,7 +135,19 @@ AclSet::Found AclSet::Find(const Request& request, bool literal_name) const {
     }
     ForEachPrefix(patterns->prefixed, request.name,
                   [&](const auto& named) { consider(named, true); });
+  };
+  for (size_t i = 0; i < kOwnPrincipals + request.memberships.size(); ++i) {
+    const std::string_view principal = PrincipalAt(request, i);
+    // A user whose name only looks like a subject must not get the permissions of that certificate.
+    search(principal, principal == request.subject || !IsSubject(UserNameIn(principal)));
   }
+  // A group without a name means that the groups of a token are unknown. It may then be in any
+  // group.
+  if (std::ranges::find(request.memberships, kTokenGroupPrefix) == request.memberships.end())
+    return best;
+  for (auto group = by_principal_.lower_bound(kTokenGroupPrefix);
+       group != by_principal_.end() && group->first.starts_with(kTokenGroupPrefix); ++group)
+    search(group->first, /*may_allow=*/false);
   return best;
 }
 

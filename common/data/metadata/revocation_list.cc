@@ -6,9 +6,9 @@ namespace conclave {
 
 absl::Status CheckRevokedCertificate(const v1::RevokedCertificate& certificate) {
   const std::string& id = certificate.id();
-  if (id.size() != 64 || id.find_first_not_of("0123456789abcdef") != std::string::npos) {
+  if (id.size() != 48 || id.find_first_not_of("0123456789abcdef") != std::string::npos) {
     return MakeError(v1::INVALID_REQUEST,
-                     "the id of a certificate has 64 hexadecimal digits in lower case; its login "
+                     "the id of a certificate has 48 hexadecimal digits in lower case; its login "
                      "in the audit log shows it");
   }
   // No certificate is valid after the year 9999.

@@ -12,7 +12,7 @@ TEST(RevocationListTest, IsPartOfTheImageAndItsSnapshots) {
   v1::RevocationRecord& record = *batch.add_records()->mutable_revocation();
   MetadataImage image;
   EXPECT_FALSE(image.Apply({LogIndex(1), Term(1)}, batch).ok());
-  const std::string id(64, 'a');
+  const std::string id(48, 'a');
   record.mutable_certificate()->set_id(id);
   ASSERT_TRUE(image.Apply({LogIndex(1), Term(1)}, batch).ok());
   EXPECT_TRUE(MetadataImage::FromProto(image.ToProto(), image.position())

@@ -36,7 +36,7 @@ class Certificate {
   WallTime not_before() const;
   WallTime not_after() const;
   bool is_authority() const;
-  // Returns the SHA-256 of the signed part in hexadecimal digits. The usual fingerprint includes
+  // Returns 48 hexadecimal digits of a hash of the signed part. The usual fingerprint includes
   // the signature, and anybody can turn an ECDSA signature into another valid one. The result is
   // empty if OpenSSL cannot encode the certificate.
   std::string Id() const;

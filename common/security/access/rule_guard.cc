@@ -238,8 +238,11 @@ absl::Status RuleGuard::DenyByAcls(const AclSet::Request& request) {
                           ", denies it; an administrator can see it with 'conclave acl list");
   }
   if (acl && acl->principal().starts_with(kTokenGroupPrefix)) {
-    advice = absl::StrCat("An ACL for ", acl->principal(),
-                          " denies it; an administrator can see it with 'conclave acl list");
+    const bool is_member = std::ranges::count(memberships_, acl->principal()) > 0;
+    advice = absl::StrCat(
+        "An ACL for ", acl->principal(), " denies it",
+        is_member ? "" : ", because the token lists no groups or the node lacks oidc.groups.claim",
+        "; an administrator can see it with 'conclave acl list");
   }
   const char* more =
       !acl && rule_.name() == "GetMetadata"

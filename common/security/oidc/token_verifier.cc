@@ -95,15 +95,18 @@ const Json* FindClaim(const Json& claims, const std::string& name) {
 }
 
 // Refuses a list that cannot be read completely, because an ACL may deny a missing group.
+// A token without the list gets the group with the empty name, to which all denials for groups
+// apply.
 absl::StatusOr<std::vector<std::string>> GroupsOf(const Json& claims, const std::string& name) {
   std::vector<std::string> groups;
-  if (name.empty()) return groups;
+  const std::vector<std::string> unknown = {""};
+  if (name.empty()) return unknown;
   if (FindClaim(claims, "_claim_names." + name) != nullptr) {
     return BadToken(
         "it only refers to the groups of the user. Let the provider put fewer groups into tokens");
   }
   const Json* claim = FindClaim(claims, name);
-  if (claim == nullptr) return groups;
+  if (claim == nullptr || claim->is_null()) return unknown;
   // The loop treats a single text as a list with one element.
   for (const Json& group : *claim) {
     if (claim->is_object() || !group.is_string())

@@ -84,7 +84,9 @@ TEST_F(TokenVerifierTest, ReadsAllGroupsOrRefusesTheToken) {
   EXPECT_THAT(verify(R"("realm":{"groups":["a","b"]})").value().groups,
               testing::ElementsAre("a", "b"));
   EXPECT_THAT(verify(R"("realm.groups":"a")").value().groups, testing::ElementsAre("a"));
-  EXPECT_TRUE(verify(R"("realm":7)").value().groups.empty());
+  EXPECT_TRUE(verify(R"("realm.groups":[])").value().groups.empty());
+  for (const char* unknown : {R"("realm":7)", R"("realm.groups":null)", R"("hasgroups":true)"})
+    EXPECT_THAT(verify(unknown).value().groups, testing::ElementsAre("")) << unknown;
   for (const char* claim : {R"("realm.groups":["a",7])", R"("realm.groups":{"a":"b"})",
                             R"("_claim_names":{"realm.groups":"source"})"})
     EXPECT_FALSE(verify(claim).ok()) << claim;

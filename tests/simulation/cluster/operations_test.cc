@@ -327,7 +327,7 @@ class Operations : public Scenario {
     EXPECT_TRUE(Try(security_methods::kExplainAccess, explain).allowed());
     Try(security_methods::kAlterRoles, v1::AlterRolesRequest());
     v1::RevokeCertificateRequest revoke;
-    revoke.mutable_certificate()->set_id(std::string(64, 'a'));
+    revoke.mutable_certificate()->set_id(std::string(48, 'a'));
     Try(security_methods::kRevokeCertificate, revoke);
     EXPECT_EQ(
         Try(security_methods::kListRevocations, v1::ListRevocationsRequest()).certificates_size(),

@@ -30,6 +30,10 @@ std::vector<v1::Acl> AclsNotIn(const std::vector<v1::Acl>& acls,
   return rest;
 }
 
+bool DeniesRole(const v1::Acl& acl) {
+  return acl.deny() && acl.principal().starts_with(kRolePrefix);
+}
+
 Plan::Results CreateAclsAt(AdminSession& session, const std::vector<v1::Acl>& acls) {
   v1::CreateAclsRequest request;
   request.mutable_acls()->Add(acls.begin(), acls.end());
@@ -103,10 +107,19 @@ absl::Status AclSection::Load(AdminSession& session) {
 
 absl::StatusOr<std::string> AclSection::Export() const { return AclsToToml(current_); }
 
+void AclSection::AddPrerequisites(const ApplyOptions& options, AdminSession* session,
+                                  Plan& plan) const {
+  std::vector<v1::Acl> added = AclsNotIn(wanted_, current_);
+  std::erase_if(added, [](const v1::Acl& acl) { return !DeniesRole(acl); });
+  AddAclRequests(added, /*adds=*/true, options, session, plan);
+}
+
 absl::Status AclSection::AddToPlan(const ApplyOptions& options, AdminSession* session,
                                    Plan& plan) const {
   std::vector<v1::Acl> added = AclsNotIn(wanted_, current_);
   std::vector<v1::Acl> removed = AclsNotIn(current_, wanted_);
+  std::erase_if(added, DeniesRole);
+  if (options.keep_denials) std::erase_if(removed, [](const v1::Acl& acl) { return acl.deny(); });
   // An ACL that denies must exist whenever the wider ACL that it restricts exists. The ACLs of
   // administrators are removed last, because the command itself may need them.
   std::ranges::stable_partition(added, &v1::Acl::deny);

@@ -21,6 +21,9 @@ class AclSection : public Section {
   absl::Status Read(const FileTable& file) override;
   absl::Status Load(AdminSession& session) override;
   absl::StatusOr<std::string> Export() const override;
+  // Adds the new denials for roles, which must exist before a user gets such a role.
+  void AddPrerequisites(const ApplyOptions& options, AdminSession* session,
+                        Plan& plan) const override;
   absl::Status AddToPlan(const ApplyOptions& options, AdminSession* session,
                          Plan& plan) const override;
 

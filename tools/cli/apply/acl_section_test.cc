@@ -13,6 +13,7 @@ Plan PlanAcls(const std::string& current, const std::string& file, ApplyOptions 
   section.SetCurrent(AclsFromTable(FileTable::Parse(current, "current").value()).value());
   EXPECT_TRUE(section.Read(FileTable::Parse(file, "f").value()).ok());
   Plan plan;
+  section.AddPrerequisites(options, nullptr, plan);
   EXPECT_TRUE(section.AddToPlan(options, nullptr, plan).ok());
   return plan;
 }
@@ -26,6 +27,13 @@ TEST(AclSectionTest, AddsDenialsFirstAndRemovesLast) {
             "+ acl deny User:b: read on topic \"new\"\n"
             "+ acl allow User:a: read on topic \"new\"\n"
             "- acl allow User:a: read on topic \"old\"\n");
+}
+
+TEST(AclSectionTest, CanKeepADenialAndAddsThatOfARoleOnce) {
+  const Plan plan = PlanAcls("user = 'thief'\ntopic = 't'\noperation = 'read'\ndeny = true",
+                             "acl = [{role = 'r', topic = 't', operation = 'read', deny = true}]",
+                             {.keep_denials = true});
+  EXPECT_EQ(plan.ToText(), "+ acl deny Role:r: read on topic \"t\"\n");
 }
 
 TEST(AclSectionTest, AnAdministratorIsProtected) {

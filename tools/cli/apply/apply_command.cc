@@ -66,8 +66,9 @@ absl::StatusOr<Plan> MakePlan(const Sections& sections, const ApplyOptions& opti
   Plan plan;
   for (const auto& section : sections) {
     RETURN_IF_ERROR(section->Load(session));
-    RETURN_IF_ERROR(section->AddToPlan(options, &session, plan));
+    section->AddPrerequisites(options, &session, plan);
   }
+  for (const auto& section : sections) RETURN_IF_ERROR(section->AddToPlan(options, &session, plan));
   return plan;
 }
 
@@ -143,6 +144,8 @@ void AddApplyCommand(Command& app, const Globals& globals, Run& run) {
       "--allow-admin-removal", arguments->options.allow_admin_removal,
       "Allow changes of ACLs and roles that take the permission to alter the cluster from a "
       "user");
+  command->AddFlag("--keep-denials", arguments->options.keep_denials,
+                   "Keep the ACLs that deny something, even if they are not in the file");
   command->Footer(
       "The command checks all changes before it makes the first one. It resets the settings of a "
       "topic that the file lacks.\nIf the file has ACLs, the command removes all other ACLs. The "

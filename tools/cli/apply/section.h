@@ -17,6 +17,7 @@ struct ApplyOptions {
   bool delete_topics = false;
   bool allow_deletion = false;
   bool allow_admin_removal = false;
+  bool keep_denials = false;
   // The time limit of one request at the controller.
   int timeout_ms = 0;
 };
@@ -38,6 +39,8 @@ class Section {
   // Returns the current state as TOML tables, each after an empty line. Returns an empty text if
   // the state is an empty list. Call it after Load().
   virtual absl::StatusOr<std::string> Export() const = 0;
+  // Adds the requests that must precede those of all sections. The rules of AddToPlan() apply.
+  virtual void AddPrerequisites(const ApplyOptions&, AdminSession*, Plan&) const {}
   // Adds the requests that turn the current state into the wanted one. Call it after Read() and
   // Load(). Only the requests use `session`, which must outlive the plan.
   virtual absl::Status AddToPlan(const ApplyOptions& options, AdminSession* session,

@@ -30,4 +30,5 @@ set_bucket() {
 echo "The job waits for $BROKERS active brokers."
 await_brokers
 [ -z "$BUCKET_URL" ] || set_bucket
-[ ! -s /etc/conclave/config/cluster.toml ] || conclave apply /etc/conclave/config/cluster.toml
+# An upgrade must not undo what an operator has denied in an emergency.
+[ ! -s /etc/conclave/config/cluster.toml ] || conclave apply --keep-denials /etc/conclave/config/cluster.toml
