@@ -606,6 +606,8 @@ std::string BrokerNode::WhyNotReady(bool in_sync) const {
     // A broker that receives a new replica is as ready as before.
     const Partition& partition = *image().FindPartition(id);
     if (partition.InIsr(config_.broker_id) || partition.IsBeingAdded(config_.broker_id)) continue;
+    // An operator may have deleted a topic because its partitions were lost.
+    if (partition.leader == kNoBroker && image().FindTopic(id.topic)->deletion) continue;
     if (missing++ == 0)
       first = absl::StrCat(image().FindTopic(id.topic)->name, "-", id.index.value());
   }

@@ -169,7 +169,7 @@ def it_translates_the_variables_of_kafka():
 
 def it_refuses_variables_that_it_cannot_obey():
     new_volume()
-    expect_failure("uses SASL_SSL", "-e KAFKA_LISTENERS=A://:9092 -e KAFKA_LISTENER_SECURITY_PROTOCOL_MAP=A:SASL_SSL")
+    expect_failure("uses SASL_SSL", "-e KAFKA_LISTENERS=A://:9092 -e KAFKA_LISTENER_SECURITY_PROTOCOL_MAP='A: SASL_SSL'")
     expect_failure("uses SSL", "-e KAFKA_ADVERTISED_LISTENERS=SSL://kafka:9092")
     expect_failure("asks for ACLs", "-e KAFKA_AUTHORIZER_CLASS_NAME=StandardAuthorizer")
     expect_failure("message.max.bytes", "-e KAFKA_MESSAGE_MAX_BYTES=many")

@@ -32,6 +32,7 @@ refuse_security() {
 # entry_of KEY NAME: prints what follows "NAME:" or "NAME://" in the list of a setting.
 entry_of() {
   local entry list=${kafka[$1]:-}
+  list=${list//[[:space:]]/}
   for entry in ${list//,/ }; do
     if [[ ${entry^^} == "$2":* ]]; then
       entry=${entry#*:}

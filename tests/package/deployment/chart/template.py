@@ -69,10 +69,19 @@ def the_guard_refuses_an_unchecked_setting():
     expect_equal(specifications(), before)
 
 
-def a_broker_leaves_only_after_the_job():
+def a_stopped_cluster_cannot_return_with_fewer_nodes():
     run("kubectl delete jobs --all")
     apply("--set brokers.replicas=2")
     wait_for_jobs()
+    scale = "kubectl scale statefulset conclave-broker --replicas"
+    run(f"{scale} 0; kubectl wait pod/{BROKERS[0]} pod/{BROKERS[1]} --for delete --timeout 10m")
+    expect_in("must leave the cluster", run(f"{scale} 1", fails=True))
+    run(f"{scale} 2")
+    for name in BROKERS[:2]:
+        wait_until_ready(name)
+
+
+def a_broker_leaves_only_after_the_job():
     expect_equal(list(brokers()), [1, 2])
     render()
     expect_in("must leave the cluster", run("kubectl apply -f conclave.yaml -l app.kubernetes.io/component=broker", fails=True))
@@ -85,7 +94,7 @@ def a_broker_leaves_only_after_the_job():
 def one_empty_volume_of_several_is_formatted_only_on_request():
     name = BROKERS[0]
     # These partitions have one replica, so the broker could never be in sync again.
-    admin("topic delete orders --purge")
+    admin("topic delete orders")
     kept = volume_of(name) / "data/meta.properties"
     identity = kept.read_text()
     lose_volume(name, volume=2)
@@ -94,6 +103,15 @@ def one_empty_volume_of_several_is_formatted_only_on_request():
     wait_until_ready(name)
     expect_equal(kept.read_text(), identity)
     expect_equal(admin("broker describe 1").count("online"), 2)
+
+
+def initial_voters_are_refused_for_an_existing_cluster():
+    run("""kubectl delete configmap conclave-founding
+           kubectl create configmap conclave-founding --from-literal cluster.id=other
+           kubectl delete job --selector app.kubernetes.io/instance=conclave
+           kubectl apply -f conclave.yaml --selector app.kubernetes.io/component=prepare
+           kubectl wait job --selector app.kubernetes.io/component=prepare --for condition=Failed --timeout 10m""")
+    expect_in("is founding the new cluster other", run("kubectl logs --selector app.kubernetes.io/component=prepare"))
 
 
 def kubectl_apply_founds_no_second_quorum():
@@ -107,7 +125,9 @@ STEPS = [
     kubectl_apply_installs_a_cluster_with_topics_and_a_bucket,
     a_repetition_changes_nothing,
     the_guard_refuses_an_unchecked_setting,
+    a_stopped_cluster_cannot_return_with_fewer_nodes,
     a_broker_leaves_only_after_the_job,
     one_empty_volume_of_several_is_formatted_only_on_request,
     kubectl_apply_founds_no_second_quorum,
+    initial_voters_are_refused_for_an_existing_cluster,
 ]

@@ -20,10 +20,16 @@ spec:
   variables:
     - {name: replicas, expression: "object.spec.?replicas.orValue(0)"}
     - {name: settings, expression: "object.spec.?template.?metadata.?annotations[?'checksum/settings'].orValue('')"}
+    # A stopped StatefulSet does not show how many nodes the cluster has.
+    - name: nodes
+      expression: >-
+        oldObject.spec.?replicas.orValue(0) > 0 ? oldObject.spec.replicas :
+        int(oldObject.metadata.?annotations[?'conclave/prepared-replicas'].orValue(
+        request.name.endsWith('-broker') ? '{{ .Values.brokers.replicas }}' : '{{ .Values.controllers.replicas }}'))
   validations:
     # Zero pods stop the whole cluster, which removes no node from it.
     - expression: >-
-        variables.replicas == 0 || variables.replicas >= oldObject.spec.?replicas.orValue(0) ||
+        variables.replicas == 0 || variables.replicas >= variables.nodes ||
         string(variables.replicas) == oldObject.metadata.?annotations[?'conclave/prepared-replicas'].orValue('')
       message: >-
         the nodes must leave the cluster before their pods are removed. Lower the replicas in the values, and

@@ -20,6 +20,12 @@ open_authority() {
         "Restore the right one, or follow 'Replace the authority' in docs/kubernetes.md."
   done
   issuer=$(describe_certificate authority/ca.crt | jq --raw-output .subject)
+  cluster_id=$(describe_certificate authority/ca.crt | jq --raw-output .cluster_id)
+  for file in controller-tls/*.tls.crt; do
+    [ "$(describe_certificate "$file" | jq --raw-output .cluster_id)" = "$cluster_id" ] ||
+      fail "The secret $RELEASE-authority has the authority of another cluster than $file. Nothing was changed." \
+        "Create the new authority with 'conclave cert authority --replaces'."
+  done
 }
 
 # ensure_certificate PREFIX HOSTS ARGUMENT...: runs `conclave cert` with the arguments, unless the file

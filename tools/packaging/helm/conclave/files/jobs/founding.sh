@@ -19,9 +19,25 @@ check_no_volume_was_used() {
       "Nothing was changed. Follow 'The secrets are lost' in docs/kubernetes.md, or install into another namespace."
 }
 
+# Prints the id of the cluster to which the initial voters belong, or nothing after the founding.
+founding_cluster_id() {
+  get_object "$core/configmaps/$RELEASE-founding" | jq --raw-output '.data["cluster.id"] // empty'
+}
+
+# With the authority of an older cluster, the initial voters would found a second quorum of that cluster.
+check_founding_fits_authority() {
+  local id
+  id=$(founding_cluster_id)
+  [ -z "$id" ] || [ "$id" = "$cluster_id" ] ||
+    fail "The release $RELEASE is founding the new cluster $id, but its authority belongs to the cluster $cluster_id." \
+      "Nothing was changed. To continue that older cluster, delete the ConfigMap $RELEASE-founding."
+}
+
 create_authority() {
+  local id
+  id=$(founding_cluster_id)
   rmdir authority
-  conclave cert authority authority --new-cluster >/dev/null
+  conclave cert authority authority "--cluster-id=$id" >/dev/null
   store_secret authority
   echo "Created the authority of a new cluster. Keep a copy of the secret $RELEASE-authority."
 }
@@ -29,8 +45,9 @@ create_authority() {
 create_initial_voters() {
   local id voters=""
   for id in $(seq "$CONTROLLERS"); do voters+=",$id@$(host_of controller "$id"):7300#$(conclave storage random-id)"; done
-  jq --null-input --arg name "$RELEASE-founding" --arg voters "${voters#,}" \
-    '{metadata: {$name}, data: {"controller.voters": $voters}}' | create_object "$core/configmaps"
+  id=$(conclave storage random-id)
+  jq --null-input --arg name "$RELEASE-founding" --arg voters "${voters#,}" --arg id "$id" \
+    '{metadata: {$name}, data: {"controller.voters": $voters, "cluster.id": $id}}' | create_object "$core/configmaps"
 }
 
 # The voters come first, so that an authority alone always stands for a cluster that has existed. The

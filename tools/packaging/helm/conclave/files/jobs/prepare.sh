@@ -13,6 +13,7 @@ prepare_role() {
 load_secrets
 found_cluster_if_new
 open_authority
+check_founding_fits_authority
 store_admin_certificate
 store_console_certificate
 check_no_voter_is_removed
