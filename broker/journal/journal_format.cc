@@ -1,5 +1,7 @@
 #include "broker/journal/journal_format.h"
 
+#include <glog/logging.h>
+
 #include <algorithm>
 
 #include "common/base/bytes/crc32c.h"
@@ -91,7 +93,7 @@ std::string EncodeJournalGroup(const v1::JournalGroup& group, JournalKey key) {
   bytes.reserve(JournalGroupBytes(length));
   bytes += kGroupMagic;
   bytes.resize(kGroupHeaderBytes);
-  group.AppendToString(&bytes);
+  CHECK(group.AppendToString(&bytes));
   const std::string_view message = std::string_view(bytes).substr(kGroupHeaderBytes);
   StoreBigEndian(static_cast<uint32_t>(length), &bytes[4]);
   StoreBigEndian(ChecksumOf(message, key), &bytes[8]);
