@@ -21,6 +21,7 @@ ROOT = Path(__file__).resolve().parents[2]
 # Each command may use the directory $OUTPUT, which does not exist yet.
 PARTS = {
     "tests": "tools/test",
+    "current-libraries": "tools/test --current-libraries",
     "root-tests": "tests/root/run",
     "style": "tools/lib/checks style",
     "includes": "tools/lib/checks includes",
