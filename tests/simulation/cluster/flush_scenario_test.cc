@@ -97,8 +97,10 @@ TEST_P(FlushScenario, AStoredHighWatermarkFromBeforeAnUncleanElectionCommitsNoNe
   for (const int broker : Others(behind)) plane().Kill(broker);
   plane().Start(behind);
   cluster_.RunFor(Duration::Seconds(15));
-  cluster_.ExcuseLoss("t", 0);
   ASSERT_EQ(cluster_.Alter("t", {{"min.insync.replicas", "3"}}), "");
+  cluster_.invariants().ReplaceHistory(
+      cluster_.IdOf("t", 0), Offset(0),
+      LeaderEpoch(cluster_.StateOf("t", 0)->leader_epoch.value() + 1));
   ASSERT_EQ(cluster_.ElectUncleanly("t", 0), "");
   ASSERT_TRUE(cluster_.RunUntil(kTimeout, [&] { return cluster_.LeaderOf("t", 0) == behind; }));
   cluster_.RunFor(Duration::Seconds(1));
