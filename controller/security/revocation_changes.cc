@@ -11,7 +11,8 @@ namespace conclave::controller {
 namespace {
 
 constexpr size_t kMaxRevocations = 10'000;
-// A node whose clock is behind still accepts an expired certificate.
+// A revocation outlasts its certificate, because a node whose clock is behind still accepts that
+// certificate.
 constexpr Duration kKeptAfterExpiry = Duration::Seconds(30 * 24 * 3600);
 
 v1::MetadataRecord RevocationRecordOf(const v1::RevokedCertificate& certificate, bool removed) {

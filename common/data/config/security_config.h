@@ -21,7 +21,7 @@ struct OidcConfig {
   // the keys through the URL in `issuer`.
   std::string keys_file;
   std::string user_claim = "sub";
-  // Empty: the node ignores the groups in tokens.
+  // If this is empty, the groups of a token are unknown, and the denials for all groups apply.
   std::string groups_claim = {};
   // These three apply only to fetched keys.
   std::string ca_file = {};

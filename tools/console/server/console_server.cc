@@ -266,7 +266,8 @@ HttpResponse ConsoleServer::FinishSignOn(const HttpRequest& request) {
     login.set_token(user.token);
     ASSIGN_OR_RETURN(auto cluster,
                      LogIn(options_.cluster, login, AddressOf(request), is_beyond_loopback_));
-    // No user with a password has a colon in its name.
+    // The prefix keeps these sessions apart from those of users with passwords, whose names have no
+    // colon.
     return sessions_.Add("oidc:" + user.id, std::move(cluster), user.display_name);
   };
   const auto session = log_in();
