@@ -2,6 +2,7 @@
 
 #include <glog/logging.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -181,6 +182,9 @@ void ControllerNode::Start(const std::string& endpoint) {
       << "This controller is not a voter and knows no other controller. To join a cluster, set "
          "controller.bootstrap and restart it. The first controller of a new cluster must be "
          "formatted with --initial-voters";
+  replay_end_ = raft_->core().log().last_index();
+  // If there is a snapshot, Start() loads it, and OnSnapshot() makes this call.
+  if (raft_->core().snapshot_index() == LogIndex()) FollowSecurity(LogIndex());
   raft_->Start(endpoint);
   OnWatchTimer();
 }
@@ -208,7 +212,7 @@ void ControllerNode::OnCommitted(const std::vector<raft::Entry>& entries) {
     batches.push_back(*std::move(committed));
   }
   raft_->SetQuorumId(core_.committed().history().quorum);
-  gate_->policy().Publish(core_.committed().security());
+  FollowSecurity(entries.back().index);
   FollowSettings();
   // Brokers also learn a change of the voters from this message.
   watches_.Committed(batches, executor_.clock().Now());
@@ -229,7 +233,7 @@ void ControllerNode::OnSnapshot(const raft::Snapshot& snapshot) {
   core_.Restore(*std::move(image));
   if (!FollowLevel()) return;
   raft_->SetQuorumId(core_.committed().history().quorum);
-  gate_->policy().Publish(core_.committed().security());
+  FollowSecurity(snapshot.index());
   FollowSettings();
   leader_->OnSnapshot(snapshot.index());
   watches_.CloseAll(
@@ -250,6 +254,14 @@ void ControllerNode::FollowSettings() {
   const ControllerConfig config = WithLiveSettings(config_, stored);
   leader_->SetConfig(config);
   if (environment_.on_config) environment_.on_config(config);
+}
+
+void ControllerNode::FollowSecurity(LogIndex applied) {
+  const raft::RaftLog& log = raft_->core().log();
+  if (applied >= std::min(replay_end_, log.last_index())) replay_end_ = LogIndex();
+  const SecurityMetadata& committed = core_.committed().security();
+  gate_->policy().Publish(applied < replay_end_ ? SecurityBeforeReplay(committed, log, applied)
+                                                : committed);
 }
 
 raft::SnapshotWriter::Serialize ControllerNode::CaptureState() {

@@ -114,6 +114,8 @@ class ControllerNode : private raft::RaftListener {
   bool FollowLevel();
   // Applies the committed settings of the cluster.
   void FollowSettings();
+  // Passes the users, ACLs and revocations to the gate. `applied` is the last applied index.
+  void FollowSecurity(LogIndex applied);
   void OnWatchTimer();
   void Fail(const absl::Status& why);
 
@@ -135,6 +137,8 @@ class ControllerNode : private raft::RaftListener {
   std::unique_ptr<LeaderRole> leader_;
   // The time since which no leader has been known; empty while there is one.
   std::optional<MonotonicTime> leaderless_since_;
+  // The last index of the log at the start. It is 0 after the controller has applied those entries.
+  LogIndex replay_end_;
   bool failed_ = false;
 };
 

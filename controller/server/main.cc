@@ -2,6 +2,7 @@
 #include <glog/logging.h>
 
 #include <functional>
+#include <future>
 #include <memory>
 #include <string>
 #include <utility>
@@ -115,8 +116,16 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   ServerOptions options = tls->OptionsFor(kDefaultListener);
   options.node = NodeLabel(config.node_id);
   options.require_login = std::bind_front(&MethodTable::RequireLogin, &methods);
-  ASSIGN_OR_RETURN(auto server,
-                   transport.Listen(ToString(config.listener), methods.ServerMethods(), options));
+  // The node learns its revocations in Start(), which needs the address of the listener. This task
+  // is posted first, so that no request runs before it.
+  std::promise<std::string> endpoint;
+  executor.Post([&node, known = endpoint.get_future().share()] {
+    if (!known.get().empty()) (*node)->Start(known.get());
+  });
+  auto listening = transport.Listen(ToString(config.listener), methods.ServerMethods(), options);
+  endpoint.set_value(listening.ok() ? AdvertisedEndpoint(config.advertised_listener, **listening)
+                                    : "");
+  ASSIGN_OR_RETURN(auto server, std::move(listening));
   server->SetServing(true);
   Monitoring monitoring(
       {{executor, [&node](MetricSamples& samples) { (*node)->AddMetrics(samples); }},
@@ -143,8 +152,7 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
   };
   ASSIGN_OR_RETURN(http, ServeMonitoring(config.http_listener, config.requires_http, monitoring,
                                          tls->OptionsFor(kHttpListener)));
-  const std::string endpoint = AdvertisedEndpoint(config.advertised_listener, *server);
-  executor.Post([&node, endpoint] { (*node)->Start(endpoint); });
+
   LOG(INFO) << "Controller " << config.node_id << " of cluster " << opened.identity.cluster_id
             << ", directory " << opened.identity.directory_id;
   AnnounceAndWait(*server, signals);

@@ -1,5 +1,6 @@
 #include "controller/server/metadata_log.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <utility>
@@ -46,6 +47,21 @@ std::optional<std::vector<v1::CommittedBatch>> BatchesSince(const raft::RaftLog&
     batches.push_back(*std::move(batch));
   }
   return batches;
+}
+
+SecurityMetadata SecurityBeforeReplay(SecurityMetadata security, const raft::RaftLog& log,
+                                      LogIndex applied) {
+  for (LogIndex i = std::max(applied + 1, log.first_index()); i <= log.last_index(); ++i) {
+    if (log.At(i).kind != raft::EntryKind::kData) continue;
+    const auto entry = ParseBatch(log.At(i));
+    // The controller stops with this error when the entry is committed.
+    if (!entry.ok()) return security.OnlyRevocations();
+    for (const v1::MetadataRecord& record : entry->batch().records()) {
+      if (record.has_revocation()) security.revocations.Edit().Apply(record.revocation());
+      if (record.has_user() || record.has_acl()) security = security.OnlyRevocations();
+    }
+  }
+  return security;
 }
 
 }  // namespace conclave::controller

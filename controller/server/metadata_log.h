@@ -6,6 +6,7 @@
 
 #include "absl/status/statusor.h"
 #include "common/data/metadata/position.h"
+#include "common/data/metadata/security_metadata.h"
 #include "conclave/v1/controller.pb.h"
 #include "raft/node/raft_node.h"
 
@@ -21,6 +22,13 @@ absl::StatusOr<v1::CommittedBatch> ParseBatch(const raft::Entry& entry);
 std::optional<std::vector<v1::CommittedBatch>> BatchesSince(const raft::RaftLog& log,
                                                             MetadataPosition position,
                                                             LogIndex through);
+
+// Returns the users, ACLs and revocations for a controller that has applied its log only through
+// the index `applied`, with the result `security`. The later entries may have been committed before
+// a restart. Their revocations therefore count. If they change a user or an ACL, the result has no
+// users and no ACLs, so that only administrators with a certificate or a token get in.
+SecurityMetadata SecurityBeforeReplay(SecurityMetadata security, const raft::RaftLog& log,
+                                      LogIndex applied);
 
 }  // namespace conclave::controller
 

@@ -202,6 +202,19 @@ class AccountsTest(unittest.TestCase):
         self.broker.start()
         self.assertIn(f"{revoked} has been revoked", self.cli(lost / "client.toml", "acl", "list").stderr)
 
+    def test_a_controller_remembers_revocations_without_a_quorum(self):
+        cluster = TlsCluster(controllers=2, brokers=1)
+        self.addCleanup(cluster.close)
+        cluster.start()
+        lost = Path(cluster.dir) / "lost"
+        cluster.must("cert", "client", lost, "--authority", cluster.authority, "--user", "root", "--admin")
+        revoked = cluster.must("cert", "revoke", lost)["id"]
+        for node in cluster.nodes:
+            node.kill()
+        cluster.controller.start()
+        self.assertIn(f"{revoked} has been revoked",
+                      self.cli(lost / "client.toml", "acl", "list", node=cluster.controller).stderr)
+
     def test_a_revocation_cannot_lock_out_the_operator_or_a_node(self):
         self.assertIn("lock yourself out", self.cli(self.admin, "cert", "revoke", self.cluster.admin).stderr)
         self.assertIn("belongs to a node", self.cli(self.admin, "cert", "revoke", self.broker.settings["tls.dir"]).stderr)

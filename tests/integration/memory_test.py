@@ -235,14 +235,17 @@ class MemoryTest(unittest.TestCase):
         attacks = {"a huge message": ("nobody", 1, PRODUCE, 2**31, bytes(200 << 20)),
                    "unfinished messages": ("nobody", 100, PRODUCE, 4 << 20, bytes(3 << 20)),
                    "unread responses": ("admin", 300, FETCH, len(fetch), fetch)}
-        for number, (name, (user, calls, *call)) in enumerate(attacks.items(), 1):
+        for name, (user, calls, *call) in attacks.items():
             with self.subTest(name), self.within(2 * BUFFER_MIB):
+                number = self.times_at_limit("grpc.buffer.bytes") + 1
                 connection, client = self.http2(user, "127.0.0.9")
                 with contextlib.suppress(OSError, h2.exceptions.ProtocolError):
                     for _ in range(calls):
                         self.start_call(connection, client, *call)
-                wait_until(lambda it=number: self.times_at_limit("grpc.buffer.bytes") == it,
-                           "the broker closes the connection")
+                # A current gRPC ends a stream as soon as it announces a message that is too large.
+                if name != "a huge message" or client.open_outbound_streams:
+                    wait_until(lambda it=number: self.times_at_limit("grpc.buffer.bytes") == it,
+                               "the broker closes the connection")
                 wait_until(lambda: self.metric("conclave_grpc_buffer_bytes") < 1 << 20,
                            "the memory is free")
 

@@ -2,10 +2,12 @@
 to its memory, and other clients must still be served."""
 
 import contextlib
+import itertools
 import re
 import resource
 import select
 import socket
+import ssl
 import struct
 import unittest
 
@@ -116,15 +118,23 @@ class StrangersTest(unittest.TestCase):
         self.assertLess(added, LIMIT_MIB, name)
 
     def assert_is_cut_off(self, connection, first, pieces):
-        with self.assertRaises(OSError) as raised:
-            connection.sendall(first)
-            for piece in pieces:
-                connection.sendall(piece)
-        if isinstance(raised.exception, TimeoutError):
-            # If the broker closes a connection while its window is zero, Linux sends no reset.
-            closed = select.poll()
-            closed.register(connection, select.POLLRDHUP)
-            self.assertTrue(closed.poll(0), "the broker has neither read the bytes nor closed the connection")
+        # If the broker closes a connection while its window is zero, Linux sends no reset. So the
+        # test does not block in a write, and also watches for the end of the input.
+        connection.setblocking(False)
+        events = select.poll()
+        events.register(connection, select.POLLOUT | select.POLLRDHUP)
+        for unsent in map(memoryview, itertools.chain([first], pieces)):
+            while unsent:
+                try:
+                    unsent = unsent[connection.send(unsent):]
+                except ssl.SSLWantWriteError:
+                    ready = events.poll(30_000)
+                    self.assertTrue(ready, "the broker has neither read the bytes nor closed the connection")
+                    if ready[0][1] & select.POLLRDHUP:
+                        return
+                except OSError:
+                    return
+        self.fail("the broker has accepted all bytes")
 
     def test_a_token_of_16_kib_arrives(self):
         # This character has a long Huffman code, so the header needs a CONTINUATION frame.
