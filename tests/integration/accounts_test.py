@@ -215,6 +215,9 @@ class AccountsTest(unittest.TestCase):
         self.assertIn(f"{revoked} has been revoked",
                       self.cli(lost / "client.toml", "acl", "list", node=cluster.controller).stderr)
 
+    def test_a_role_is_not_accepted_as_a_user(self):
+        self.assertIn("with --role", self.cli(self.admin, "acl", "add", "--user", "Role:ops", "--admin", "--deny").stderr)
+
     def test_a_revocation_cannot_lock_out_the_operator_or_a_node(self):
         self.assertIn("lock yourself out", self.cli(self.admin, "cert", "revoke", self.cluster.admin).stderr)
         self.assertIn("belongs to a node", self.cli(self.admin, "cert", "revoke", self.broker.settings["tls.dir"]).stderr)

@@ -248,9 +248,14 @@ absl::Status RuleGuard::DenyByAcls(const AclSet::Request& request) {
       !acl && rule_.name() == "GetMetadata"
           ? ". A producer needs the operation write instead, and a consumer needs read"
           : "";
+  // A token without the claim has only the group with the empty name.
+  const char* groups = !acl && std::ranges::count(memberships_, kTokenGroupPrefix) > 0
+                           ? ". No ACL for a group can allow it, because oidc.groups.claim names "
+                             "no claim of the token"
+                           : "";
   return Deny(MakeError(DenialCodeOf(request.type),
                         absl::StrCat(client_.login.principal, " lacks the permission ", operation,
-                                     " on ", resource, ". ", advice, "'", more)),
+                                     " on ", resource, ". ", advice, "'", more, groups)),
               {.kind = AuditEvent::Kind::kDenial,
                .operation = operation,
                .resource = absl::StrCat(ResourceTypeName(request.type), ":",

@@ -26,10 +26,10 @@ absl::StatusOr<std::map<std::string, std::string>> ReadProviderConfiguration(
   RETURN_IF_ERROR(CheckProviderAnswer(url, answer));
   auto members = ParseTextMembers(answer->body);
   if (members["issuer"] != issuer) {
-    return MakeError(
-        v1::INVALID_CONFIG,
-        absl::StrCat(url, " names the issuer \"", Printable(members["issuer"].substr(0, 200)),
-                     "\", but it must be exactly \"", issuer, "\""));
+    return MakeError(v1::INVALID_CONFIG, absl::StrCat(url, " names the issuer \"",
+                                                      Printable(members["issuer"].substr(0, 200)),
+                                                      "\", but the configured issuer is \"", issuer,
+                                                      "\"; both must be exactly the same"));
   }
   constexpr size_t kMaxUrlBytes = 2048;
   for (const std::string name : {"jwks_uri", "authorization_endpoint", "token_endpoint"}) {

@@ -193,6 +193,9 @@ absl::StatusOr<TokenVerifier::Key> TokenVerifier::CheckSignature(const std::stri
   const bool have_keys_changed = keys_ != keys;
   lock.Unlock();
   if (have_keys_changed) return CheckSignature(token, header, has_right_issuer);
+  if (keys == nullptr)
+    return BadToken(
+        "this node has none of the keys of the OIDC provider; see 'conclave cluster health'");
   return BadToken("none of the keys of the OIDC provider has signed it");
 }
 

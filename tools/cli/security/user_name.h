@@ -12,6 +12,8 @@ namespace conclave::tools {
 inline ValueCheck UserName(bool is_for_acls = false) {
   return {[is_for_acls](const std::string& text) -> std::string {
     if (text.starts_with(kUserPrefix)) return "write the name without \"User:\"";
+    if (text.starts_with(kRolePrefix) || text.starts_with(kTokenGroupPrefix))
+      return "this is not a user. An ACL names a role with --role, and a group with --token-group";
     if (!is_for_acls && (text == "*" || text == "ANONYMOUS"))
       return "no user can have this name. For a quota of all users, use --default-user";
     if (text.starts_with(' ') || text.ends_with(' ')) return "the name begins or ends with a space";

@@ -60,6 +60,12 @@ listening_address() {
 translate_listeners() {
   local all=${kafka[listeners]:-${kafka[advertised.listeners]:-}} controllers=${kafka[controller.listener.names]:-CONTROLLER}
   local entry name address advertised count=0 further="" further_advertised=""
+  local both=$all,${kafka[advertised.listeners]:-}
+  for entry in ${both//,/ }; do
+    [[ $entry != ?*://*:* ]] || continue
+    message "each entry of KAFKA_LISTENERS and KAFKA_ADVERTISED_LISTENERS must have the form NAME://HOST:PORT"
+    exit 1
+  done
   for entry in ${all//,/ }; do
     name=${entry%%:*}
     name=${name^^}

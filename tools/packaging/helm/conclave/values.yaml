@@ -69,6 +69,7 @@ controllers:
     requests: {cpu: 250m, memory: 512Mi}
   # "required" puts each controller on a machine of its own. "preferred" lets them share machines.
   antiAffinity: required
+  # These three values also apply to the jobs, the console and the administrator's pod.
   nodeSelector: {}
   tolerations: []
   priorityClassName: ""
@@ -78,7 +79,7 @@ controllers:
   extraVolumes: []
   extraVolumeMounts: []
 
-# The values have the same meaning as those of the controllers.
+# Values without a comment have the same meaning as those of the controllers.
 brokers:
   # Lower this number by one at a time. The upgrade first moves all replicas away from the last broker.
   replicas: 3
