@@ -120,6 +120,31 @@ TEST_F(BucketChangesTest, TheRestoredEndsOfATopicAreInSnapshotsUntilItIsPurged) 
   }
 }
 
+TEST_F(BucketChangesTest, AnExistingUserKeepsItsPasswordAndGetsItsRestoredRoles) {
+  const auto user = [](char key, const char* role) {
+    v1::User ada;
+    ada.set_name("ada");
+    ada.add_roles(role);
+    auto& credential = *ada.add_credentials();
+    credential.set_mechanism(v1::SCRAM_MECHANISM_SHA_256);
+    credential.set_iterations(4096);
+    credential.set_salt(std::string(16, key));
+    credential.set_stored_key(std::string(32, key));
+    credential.set_server_key(std::string(32, key));
+    return ada;
+  };
+  v1::MetadataBatch batch;
+  *batch.add_records()->mutable_user() = user('n', "staff");
+  Apply({batch});
+  request_.mutable_bucket()->set_owner(2);
+  *request_.mutable_backup()->add_users() = user('o', "guest");
+  Apply(*Report());
+  v1::User expected = user('n', "guest");
+  expected.add_roles("staff");
+  EXPECT_EQ(image_.security().users->Find("ada")->SerializeAsString(),
+            expected.SerializeAsString());
+}
+
 TEST_F(BucketChangesTest, AnInterruptedRestoreWritesNothingAndCanBeRepeated) {
   request_.mutable_bucket()->set_owner(2);
   request_.mutable_backup()->set_next_producer_id(5);

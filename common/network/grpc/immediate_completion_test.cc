@@ -3,8 +3,10 @@
 #include <gmock/gmock.h>
 #include <grpcpp/alarm.h>
 #include <grpcpp/completion_queue.h>
+#include <grpcpp/server_builder.h>
 #include <gtest/gtest.h>
 
+#include <memory>
 #include <optional>
 
 #include "common/network/grpc/completion.h"
@@ -38,7 +40,10 @@ class ImmediateCompletionTest : public testing::Test {
     return true;
   }
 
-  grpc::CompletionQueue queue_;
+  // gRPC creates the queue, because its inline destructor needs a debug build of a current Abseil.
+  const std::unique_ptr<grpc::CompletionQueue> owned_queue_ =
+      grpc::ServerBuilder().AddCompletionQueue();
+  grpc::CompletionQueue& queue_ = *owned_queue_;
 };
 
 TEST_F(ImmediateCompletionTest, ReturnsTheResultOfAnOperationThatEndsAtOnce) {

@@ -217,7 +217,7 @@ TEST_F(ReassignPartitionsTest, InternalTopicsCanGetMoreReplicas) {
   create.add_topics()->set_name("__consumer_offsets");
   create.mutable_topics(0)->set_partitions(2);
   create.mutable_topics(0)->set_replication_factor(1);
-  const auto created = Do(core.CreateTopics(create, Requester::kCluster, now));
+  Do(core.CreateTopics(create, Requester::kCluster, now));
   Commit();
   auto request = Choose(3);
   request.set_topic("__consumer_offsets");
