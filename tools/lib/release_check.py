@@ -38,6 +38,10 @@ PARTS = {
     "upgrade": 'release=$(tools/lib/build-release) && tests/upgrade/run "$release"/*.tar.gz',
 }
 _LIMIT = "4h"
+# The sanitizers and the judges need these packages. They are installed before the first part, because
+# apt may upgrade the C library with them, and Bazel then builds everything again.
+_INSTALL = (". tools/lib/common.sh; "
+            "install_packages libclang-rt-19-dev llvm-19 python3-kafka rapidjson-dev testssl.sh")
 
 
 def _git(root, *arguments):
@@ -167,6 +171,8 @@ def main():
     with _try_lock(ROOT, os.O_DIRECTORY) as is_locked:
         if not is_locked and not options.status:
             sys.exit("tools/release-check is already running in this clone; --status shows how far it is")
+        if not options.status and subprocess.call(["bash", "-c", _INSTALL], cwd=ROOT) != 0:
+            sys.exit(1)
         try:
             for part in [] if options.status else options.parts or PARTS:
                 check.run(part)
