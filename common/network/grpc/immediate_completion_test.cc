@@ -4,6 +4,7 @@
 #include <grpcpp/alarm.h>
 #include <grpcpp/completion_queue.h>
 #include <grpcpp/server_builder.h>
+#include <grpcpp/version_info.h>
 #include <gtest/gtest.h>
 
 #include <memory>
@@ -48,8 +49,12 @@ class ImmediateCompletionTest : public testing::Test {
 
 TEST_F(ImmediateCompletionTest, ReturnsTheResultOfAnOperationThatEndsAtOnce) {
   Operation own(queue_);
-  EXPECT_EQ(StartAndTakeCompletion(queue_, own.tag(), [&] { own.alarm.Cancel(); }), false);
+  std::optional<bool> result =
+      StartAndTakeCompletion(queue_, own.tag(), [&] { own.alarm.Cancel(); });
   EXPECT_EQ(own.result, std::nullopt);
+  // A current gRPC passes this event through the queue.
+  if (GRPC_CPP_VERSION_MINOR != 51 && !result && HandleEvent()) result = own.result;
+  EXPECT_EQ(result, false);
 }
 
 TEST_F(ImmediateCompletionTest, LeavesALaterEndAndOtherEventsToTheQueue) {
