@@ -2,6 +2,7 @@
 
 import glob
 import os
+import re
 import signal
 import subprocess
 import tarfile
@@ -21,6 +22,17 @@ def must_run(*arguments, **options):
         raise AssertionError(f"{arguments} exited {result.returncode}:\n"
                              f"{result.stdout}{result.stderr}")
     return result.stdout
+
+
+def flags_of_current_grpc():
+    """Returns the flags with which a user finds the libraries of `tools/test --current-libraries`.
+    The list is empty if the programs use Debian's libraries."""
+    found = re.search(r"=> (\S+)/lib/libgrpc\.so", must_run("ldd", runfile("tools/conclave")))
+    if not found:
+        return []
+    flags = must_run("pkg-config", "--cflags", "--libs", "protobuf",
+                     env={**os.environ, "PKG_CONFIG_PATH": f"{found[1]}/lib/pkgconfig"})
+    return [*flags.split(), f"-Wl,--disable-new-dtags,-rpath,{found[1]}/lib"]
 
 
 class ExamplesTest(unittest.TestCase):
@@ -47,7 +59,9 @@ class ExamplesTest(unittest.TestCase):
         build = os.path.join(os.environ["TEST_TMPDIR"], "build")
         with tarfile.open(runfile("client/package/conclave-client.tar")) as tar:
             tar.extractall(prefix)
-        must_run("cmake", "-S", runfile(PROJECT), "-B", build, f"-DCMAKE_PREFIX_PATH={prefix}")
+        flags = " ".join(flags_of_current_grpc())
+        must_run("cmake", "-S", runfile(PROJECT), "-B", build, f"-DCMAKE_PREFIX_PATH={prefix}",
+                 f"-DCMAKE_CXX_FLAGS={flags}", f"-DCMAKE_CXX_STANDARD_LIBRARIES={flags}")
         must_run("cmake", "--build", build, timeout=280)
         self.check_blocking_clients(f"{build}/greet")
         self.check_worker(f"{build}/worker")
@@ -100,10 +114,13 @@ class ExamplesTest(unittest.TestCase):
         self.assertNotIn("grpc_core::BdpEstimator::", symbols)
 
     def test_only_the_servers_replace_a_function_of_grpc(self):
-        """See docs/decisions/0017."""
+        """See docs/decisions/0017. With a current gRPC, no program replaces one."""
         for program in ("broker/conclave-broker", "controller/conclave-controller"):
             symbols = must_run("nm", "--dynamic", "--defined-only", "--demangle", runfile(program))
-            self.assertIn("grpc_core::chttp2::StreamFlowControl::UpdateAction(", symbols)
+            if flags_of_current_grpc():
+                self.assertEqual(re.findall(r" T (?:grpc|gpr_|google::protobuf|absl).*", symbols), [])
+            else:
+                self.assertIn("grpc_core::chttp2::StreamFlowControl::UpdateAction(", symbols)
         self.check_grpc_is_unchanged(runfile("tools/conclave"))
 
     def check_pkg_config(self, prefix):
@@ -114,7 +131,7 @@ class ExamplesTest(unittest.TestCase):
             file.write("#include <conclave/common/base/types/uuid.h>\n"
                        "int main() { return conclave::Uuid<int>().ToString().empty() ? 1 : 0; }\n")
         program = source[:-len(".cc")]
-        must_run("g++", "-std=c++20", source, "-o", program, *flags)
+        must_run("g++", "-std=c++20", source, "-o", program, *flags, *flags_of_current_grpc())
         must_run(program)
 
     def test_python_without_a_library(self):

@@ -1,6 +1,7 @@
 """Tests local clusters whose directory is moved, copied, edited, or written by an earlier
 version."""
 
+import contextlib
 import json
 import os
 import shutil
@@ -11,6 +12,12 @@ import unittest
 import test_main
 from conclave_cluster import CONCLAVE, Cluster, files_of, run, wait_until
 from loopback import new_host, unused_address
+
+
+def copy_if_present(source, target):
+    """A running node renames and deletes files while its directory is copied."""
+    with contextlib.suppress(FileNotFoundError):
+        shutil.copy2(source, target)
 
 
 def ports_of(description):
@@ -65,7 +72,7 @@ class DirectoryTest(unittest.TestCase):
     # --- Copies
 
     def test_a_copy_of_a_running_cluster_cannot_be_used(self):
-        shutil.copytree(self.cluster.dir, self.other)
+        shutil.copytree(self.cluster.dir, self.other, copy_function=copy_if_present)
         self.assert_refused_for(self.other, self.cluster.dir)
         # After this, the copied cluster.json does not contain the processes of the original.
         self.assert_done(self.on(self.cluster.dir, "stop"))
