@@ -183,7 +183,7 @@ void ControllerNode::Start(const std::string& endpoint) {
          "controller.bootstrap and restart it. The first controller of a new cluster must be "
          "formatted with --initial-voters";
   replay_end_ = raft_->core().log().last_index();
-  // If there is a snapshot, Start() loads it, and OnSnapshot() makes this call.
+  // If there is a snapshot, Raft loads it at its start, and OnSnapshot() calls FollowSecurity().
   if (raft_->core().snapshot_index() == LogIndex()) FollowSecurity(LogIndex());
   raft_->Start(endpoint);
   OnWatchTimer();

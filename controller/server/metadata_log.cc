@@ -54,7 +54,7 @@ SecurityMetadata SecurityBeforeReplay(SecurityMetadata security, const raft::Raf
   for (LogIndex i = std::max(applied + 1, log.first_index()); i <= log.last_index(); ++i) {
     if (log.At(i).kind != raft::EntryKind::kData) continue;
     const auto entry = ParseBatch(log.At(i));
-    // The controller stops with this error when the entry is committed.
+    // OnCommitted() reports an entry that cannot be parsed, and stops the controller.
     if (!entry.ok()) return security.OnlyRevocations();
     for (const v1::MetadataRecord& record : entry->batch().records()) {
       if (record.has_revocation()) security.revocations.Edit().Apply(record.revocation());

@@ -41,7 +41,7 @@ class ImmediateCompletionTest : public testing::Test {
     return true;
   }
 
-  // gRPC creates the queue, because its inline destructor needs a debug build of a current Abseil.
+  // A test that constructs a CompletionQueue itself does not link with a current Abseil.
   const std::unique_ptr<grpc::CompletionQueue> owned_queue_ =
       grpc::ServerBuilder().AddCompletionQueue();
   grpc::CompletionQueue& queue_ = *owned_queue_;
@@ -52,7 +52,7 @@ TEST_F(ImmediateCompletionTest, ReturnsTheResultOfAnOperationThatEndsAtOnce) {
   std::optional<bool> result =
       StartAndTakeCompletion(queue_, own.tag(), [&] { own.alarm.Cancel(); });
   EXPECT_EQ(own.result, std::nullopt);
-  // A current gRPC passes this event through the queue.
+  // A current gRPC reports the cancelled alarm through the queue instead of at once.
   if (GRPC_CPP_VERSION_MINOR != 51 && !result && HandleEvent()) result = own.result;
   EXPECT_EQ(result, false);
 }

@@ -248,7 +248,7 @@ absl::Status RuleGuard::DenyByAcls(const AclSet::Request& request) {
       !acl && rule_.name() == "GetMetadata"
           ? ". A producer needs the operation write instead, and a consumer needs read"
           : "";
-  // A token without the claim has only the group with the empty name.
+  // If a token lacks the claim with its groups, its only group has an empty name.
   const char* groups = !acl && std::ranges::count(memberships_, kTokenGroupPrefix) > 0
                            ? ". No ACL for a group can allow it, because oidc.groups.claim names "
                              "no claim of the token"

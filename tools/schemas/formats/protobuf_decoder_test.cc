@@ -18,7 +18,7 @@ TEST(ProtobufDecoderTest, DecodesTheNamedMessageOfATextWithImports) {
   const auto decode = CompileProtobuf(schema);
   ASSERT_TRUE(decode.ok()) << decode.status();
   EXPECT_EQ((*decode)(std::string(1, '\0')).value_or("error"), R"({"a_b":0})");
-  // The order of the members depends on the version of Protobuf.
+  // The order of the JSON fields depends on the version of Protobuf.
   EXPECT_THAT(
       (*decode)(std::string("\4\2\0\x0a\2\x08\1\x12\2\x08\7", 11)).value_or("error"),
       testing::AnyOf(R"({"day":{"year":7,"month":0,"day":0},"at":"1970-01-01T00:00:01Z"})",
