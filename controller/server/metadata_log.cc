@@ -1,6 +1,5 @@
 #include "controller/server/metadata_log.h"
 
-#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <utility>
@@ -14,6 +13,16 @@ namespace {
 
 constexpr uint64_t kMaxResumeEntries = 10'000;
 constexpr size_t kMaxResumeBytes = 16 << 20;
+
+// Returns the rules for a controller that cannot know all revocations, because a part of its
+// metadata is unreadable. Authenticator takes the id "*" for every certificate of a client.
+SecurityMetadata WithUnknownRevocations() {
+  v1::RevocationRecord record;
+  record.mutable_certificate()->set_id("*");
+  SecurityMetadata security;
+  security.revocations.Edit().Apply(record);
+  return security;
+}
 
 }  // namespace
 
@@ -51,11 +60,12 @@ std::optional<std::vector<v1::CommittedBatch>> BatchesSince(const raft::RaftLog&
 
 SecurityMetadata SecurityBeforeReplay(SecurityMetadata security, const raft::RaftLog& log,
                                       LogIndex applied) {
-  for (LogIndex i = std::max(applied + 1, log.first_index()); i <= log.last_index(); ++i) {
+  if (applied + 1 < log.first_index()) return WithUnknownRevocations();
+  for (LogIndex i = applied + 1; i <= log.last_index(); ++i) {
     if (log.At(i).kind != raft::EntryKind::kData) continue;
     const auto entry = ParseBatch(log.At(i));
     // OnCommitted() reports an entry that cannot be parsed, and stops the controller.
-    if (!entry.ok()) return security.OnlyRevocations();
+    if (!entry.ok()) return WithUnknownRevocations();
     for (const v1::MetadataRecord& record : entry->batch().records()) {
       if (record.has_revocation()) security.revocations.Edit().Apply(record.revocation());
       if (record.has_user() || record.has_acl()) security = security.OnlyRevocations();

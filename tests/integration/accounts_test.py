@@ -202,18 +202,49 @@ class AccountsTest(unittest.TestCase):
         self.broker.start()
         self.assertIn(f"{revoked} has been revoked", self.cli(lost / "client.toml", "acl", "list").stderr)
 
-    def test_a_controller_remembers_revocations_without_a_quorum(self):
+    def start_two_controllers(self, settings):
+        """Returns the cluster, and the credentials of an administrator whose certificate is revoked."""
         cluster = TlsCluster(controllers=2, brokers=1)
         self.addCleanup(cluster.close)
+        cluster.controller.settings.update(settings)
         cluster.start()
         lost = Path(cluster.dir) / "lost"
         cluster.must("cert", "client", lost, "--authority", cluster.authority, "--user", "root", "--admin")
-        revoked = cluster.must("cert", "revoke", lost)["id"]
+        cluster.must("cert", "revoke", lost)
+        return cluster, lost / "client.toml"
+
+    def test_a_controller_remembers_revocations_without_a_quorum(self):
+        cluster, lost = self.start_two_controllers({})
         for node in cluster.nodes:
             node.kill()
         cluster.controller.start()
-        self.assertIn(f"{revoked} has been revoked",
-                      self.cli(lost / "client.toml", "acl", "list", node=cluster.controller).stderr)
+        self.assertIn("has been revoked", self.cli(lost, "acl", "list", node=cluster.controller).stderr)
+
+    def test_a_controller_without_its_snapshots_accepts_no_certificate_until_it_has_a_copy(self):
+        cluster, lost = self.start_two_controllers({"metadata.log.max.record.bytes.between.snapshots": 1000,
+                                                    "metadata.log.retained.entries": 2})
+        for number in range(30):
+            cluster.must("topic", "create", f"t{number}")
+        node = cluster.controller
+        wait_until(lambda: len(node.snapshots()) == 2, "two snapshots")
+
+        def refusal():
+            return self.cli(lost, "--timeout", "3", "acl", "list", node=node).stderr
+
+        for each in cluster.nodes:
+            each.kill()
+        node.start()
+        self.assertIn("has been revoked", refusal())
+        node.kill()
+        for path in node.snapshots():
+            os.truncate(path, 10)
+        node.start()
+        self.assertIn("cannot check whether a certificate is revoked", refusal())
+        for each in cluster.nodes:
+            if each is not node:
+                each.start()
+        wait_until(lambda: "has been revoked" in refusal(), "the controller has a snapshot again")
+        self.cli(Path(cluster.admin) / "client.toml", "acl", "list", node=node).check_returncode()
 
     def test_a_role_is_not_accepted_as_a_user(self):
         self.assertIn("with --role", self.cli(self.admin, "acl", "add", "--user", "Role:ops", "--admin", "--deny").stderr)

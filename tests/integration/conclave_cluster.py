@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import shutil
 import subprocess
 import tempfile
@@ -31,6 +32,13 @@ def runfile(path):
 CONCLAVE = runfile("tools/conclave")
 CONTROLLER = runfile("controller/conclave-controller")
 BROKER = runfile("broker/conclave-broker")
+
+
+def current_grpc_prefix():
+    """Returns the directory with the libraries of `tools/test --current-libraries`, or None if the
+    programs use Debian's libraries."""
+    found = re.search(r"=> (\S+)/lib/libgrpc\.so", subprocess.check_output(["ldd", CONCLAVE], text=True))
+    return found and found[1]
 
 
 def run(*arguments, timeout=COMMAND_TIMEOUT_S, cwd=None, env=None, stdin=""):

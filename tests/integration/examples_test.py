@@ -9,7 +9,7 @@ import tarfile
 import unittest
 
 import test_main
-from conclave_cluster import Cluster, run, runfile
+from conclave_cluster import Cluster, current_grpc_prefix, run, runfile
 
 
 PROJECT = "client/examples/project"
@@ -27,12 +27,12 @@ def must_run(*arguments, **options):
 def flags_of_current_grpc():
     """Returns the flags with which a user finds the libraries of `tools/test --current-libraries`.
     The list is empty if the programs use Debian's libraries."""
-    found = re.search(r"=> (\S+)/lib/libgrpc\.so", must_run("ldd", runfile("tools/conclave")))
-    if not found:
+    prefix = current_grpc_prefix()
+    if not prefix:
         return []
     flags = must_run("pkg-config", "--cflags", "--libs", "protobuf",
-                     env={**os.environ, "PKG_CONFIG_PATH": f"{found[1]}/lib/pkgconfig"})
-    return [*flags.split(), f"-Wl,--disable-new-dtags,-rpath,{found[1]}/lib"]
+                     env={**os.environ, "PKG_CONFIG_PATH": f"{prefix}/lib/pkgconfig"})
+    return [*flags.split(), f"-Wl,--disable-new-dtags,-rpath,{prefix}/lib"]
 
 
 class ExamplesTest(unittest.TestCase):

@@ -18,6 +18,7 @@ import h2.connection
 import h2.exceptions
 
 import test_main
+from conclave_cluster import current_grpc_prefix
 from inflated_requests import DISTINCT, NAME, GrpcRequests, KafkaRequests, TooLarge, delimited
 from kafka_wire import APIS, ERRORS, KafkaConnection
 from manual_cluster import must
@@ -243,7 +244,7 @@ class MemoryTest(unittest.TestCase):
                     for _ in range(calls):
                         self.start_call(connection, client, *call)
                 # A current gRPC ends a stream as soon as it announces a message that is too large.
-                if name != "a huge message" or client.open_outbound_streams:
+                if name != "a huge message" or client.open_outbound_streams or not current_grpc_prefix():
                     wait_until(lambda it=number: self.times_at_limit("grpc.buffer.bytes") == it,
                                "the broker closes the connection")
                 wait_until(lambda: self.metric("conclave_grpc_buffer_bytes") < 1 << 20,

@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <cstdlib>
+
 #include "common/network/tls/testing/status_matchers.h"
 
 namespace conclave {
@@ -17,6 +19,18 @@ TEST(PrivateKeyTest, ReadsWhatItWritesButNoPart) {
           "-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----\n", "k")
           .status(),
       FailsWith("password"));
+}
+
+TEST(PrivateKeyDeathTest, OpenSslStillWorksWhileTheProcessExits) {
+  // This style starts a new process, in which no other test has used OpenSSL.
+  GTEST_FLAG_SET(death_test_style, "threadsafe");
+  EXPECT_EXIT(
+      {
+        std::atexit([] { std::_Exit(PrivateKey::Generate().ToPem().empty() ? 1 : 0); });
+        PrivateKey::Generate().ToPem();
+        std::exit(2);
+      },
+      ::testing::ExitedWithCode(0), "");
 }
 
 }  // namespace

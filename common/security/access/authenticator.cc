@@ -61,8 +61,16 @@ void Authenticator::FromProof(const PeerProof& proof, const RequestContext& clie
 }
 
 absl::Status Authenticator::CheckNotRevoked(const PeerCertificate& certificate) const {
-  if (certificate.node || !shared_.policy.Get().revocations->Contains(certificate.id))
-    return absl::OkStatus();
+  if (certificate.node) return absl::OkStatus();
+  const SecurityMetadata security = shared_.policy.Get();
+  // No stored revocation has this id. SecurityBeforeReplay() adds it.
+  if (security.revocations->Contains("*")) {
+    return MakeError(
+        v1::NOT_READY,
+        "this controller has lost a part of its metadata, so it cannot check whether "
+        "a certificate is revoked. Ask another controller, or start a majority of them");
+  }
+  if (!security.revocations->Contains(certificate.id)) return absl::OkStatus();
   return LoginFailed(absl::StrCat("the certificate ", certificate.id,
                                   " has been revoked; ask an administrator for a new one"));
 }
