@@ -18,9 +18,12 @@
 
 // The options of jemalloc. Without its background threads, it returns the free memory of a thread
 // to the system only while that thread keeps allocating. An idle node would then keep its peak
-// size.
+// size. The other options limit the free memory that each thread keeps for itself. A broker has
+// about 90 threads, and their caches would otherwise grow to a third of its memory.
 extern "C" {
-const char* malloc_conf = "background_thread:true,max_background_threads:1";
+const char* malloc_conf =
+    "background_thread:true,max_background_threads:1,tcache_max:4096,"
+    "tcache_nslots_small_min:8,tcache_nslots_small_max:64,lg_tcache_nslots_mul:-1";
 }
 
 namespace conclave {
