@@ -90,3 +90,13 @@ def tier_canary(name, source):
 def link_canary(name, source, caught_by, first_seed = 1):
     """Like canary(), for the simulation of two linked clusters."""
     canary(name, source, caught_by, first_seed, needs = ["link"])
+
+def share_canary(name, source, caught_by):
+    """Like canary(), for the simulation of one share partition."""
+    _faulty_library(name, source, [":share_canary_main"])
+    conclave_cc_test(
+        name = name + "_canary_test",
+        args = ["'" + caught_by + "'"],
+        tags = ["canary"],
+        deps = [name],
+    )

@@ -1,0 +1,86 @@
+#ifndef CONCLAVE_BROKER_SHARE_PROGRESS_H_
+#define CONCLAVE_BROKER_SHARE_PROGRESS_H_
+
+#include <cstdint>
+#include <map>
+#include <vector>
+
+#include "broker/share/types.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/strong_int.h"
+#include "common/base/types/time.h"
+
+namespace conclave::share {
+
+// The progress is stored in pages of this many offsets, so that an update contains only the pages
+// that have changed.
+inline constexpr int64_t kOffsetsPerPage = 1024;
+
+// Identifies the right of one SharePartition to store progress. 0 means "none".
+using ClaimId = StrongInt<struct ClaimIdTag, uint64_t>;
+// Numbers the updates of one claim, from 1.
+using UpdateNumber = StrongInt<struct UpdateNumberTag, uint64_t>;
+
+// Consecutive unfinished records of one page. Locks are not stored.
+struct StoredRange {
+  OffsetRange offsets;
+  int32_t failed_deliveries = 0;
+  // If there is a reason, the records wait for their dead letters.
+  ArchiveReason reason = ArchiveReason::kNone;
+  // The time of the next delivery, and the delay that was left when the range was stored. A new
+  // leader waits at most for this delay, even if its clock is wrong.
+  WallTime retry_time = {};
+  Duration delay = {};
+
+  friend bool operator==(const StoredRange&, const StoredRange&) = default;
+};
+
+// Maps the number of a page to its ranges, in ascending order.
+using Pages = std::map<int64_t, std::vector<StoredRange>>;
+
+// The numbers of finished records. Except for `accepted`, they may include offsets without a
+// record.
+struct Totals {
+  int64_t accepted = 0;
+  int64_t dead_letters = 0;
+  // These records were archived without a dead letter.
+  int64_t discarded = 0;
+  // These records were deleted from the log before they were finished.
+  int64_t deleted = 0;
+
+  friend bool operator==(const Totals&, const Totals&) = default;
+};
+
+// What the group coordinator stores for one group and one partition. A record is finished if it is
+// below `end` and in no page.
+struct Progress {
+  ClaimId claim = {};
+  // The highest leader epoch of all claims.
+  LeaderEpoch leader_epoch{-1};
+  UpdateNumber last_update = {};
+  LogPosition end;
+  Totals totals = {};
+  // No page is empty.
+  Pages pages = {};
+
+  // Returns the offset below which all records are finished.
+  Offset start_offset() const {
+    return pages.empty() ? end.offset : pages.begin()->second.front().offsets.begin;
+  }
+
+  friend bool operator==(const Progress&, const Progress&) = default;
+};
+
+// A change of the progress, which the coordinator must store atomically.
+struct ProgressUpdate {
+  ClaimId claim;
+  UpdateNumber number;
+  LogPosition end;
+  Totals totals = {};
+  // Each page replaces the stored one. An empty page deletes it.
+  Pages pages = {};
+};
+
+}  // namespace conclave::share
+
+#endif  // CONCLAVE_BROKER_SHARE_PROGRESS_H_

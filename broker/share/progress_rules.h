@@ -1,0 +1,32 @@
+#ifndef CONCLAVE_BROKER_SHARE_PROGRESS_RULES_H_
+#define CONCLAVE_BROKER_SHARE_PROGRESS_RULES_H_
+
+#include "broker/share/progress.h"
+#include "broker/share/types.h"
+#include "common/base/types/ids.h"
+
+namespace conclave::share {
+
+// The group coordinator changes the stored progress with these functions. It may answer a leader
+// only after all its changes so far are committed.
+
+// Gives the right to store updates to a leader, and takes it from the previous one. Returns false
+// if the partition has had a newer leader. The coordinator must draw a random `claim` other than 0
+// for each request, because a leader can start several times in one leader epoch.
+[[nodiscard]] bool ClaimProgress(Progress& progress, LeaderEpoch leader_epoch, ClaimId claim);
+
+enum class UpdateOutcome {
+  kStored,   // This or an earlier request has stored the update.
+  kFenced,   // The sender must close its SharePartition, and claim the progress again.
+  kInvalid,  // The update is malformed, and nothing has changed.
+};
+
+[[nodiscard]] UpdateOutcome ApplyUpdate(Progress& progress, const ProgressUpdate& update);
+
+// Lets the group start again at `position`, and ends the current claim. The group must be empty.
+// Earlier records that wait for their dead letters still get them.
+void ResetProgress(Progress& progress, LogPosition position);
+
+}  // namespace conclave::share
+
+#endif  // CONCLAVE_BROKER_SHARE_PROGRESS_RULES_H_

@@ -1,0 +1,134 @@
+#ifndef CONCLAVE_BROKER_SHARE_SHARE_PARTITION_H_
+#define CONCLAVE_BROKER_SHARE_SHARE_PARTITION_H_
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "broker/share/acknowledgement.h"
+#include "broker/share/acquisition.h"
+#include "broker/share/progress.h"
+#include "broker/share/share_config.h"
+#include "broker/share/types.h"
+#include "broker/share/unfinished_records.h"
+#include "broker/share/update_queue.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/strong_int.h"
+#include "common/base/types/time.h"
+
+namespace conclave::share {
+
+// Hands out the records of one partition to the members of one share group (KIP-932). It is a state
+// machine without I/O, which runs at the partition's leader. README.md lists the duties of its
+// driver. Not thread-safe.
+class SharePartition {
+ public:
+  struct Fetch {
+    SessionId session;
+    int64_t max_records = 0;
+    // If false, the fetch may exceed `max_records` to reach the end of a batch (KIP-1206).
+    bool is_exact = true;
+  };
+
+  // Records that the driver must write to the topic for dead letters.
+  struct DeadLetters {
+    OffsetRange offsets;
+    int32_t delivery_count = 0;
+    ArchiveReason reason = ArchiveReason::kNone;
+  };
+
+  // The numbers of records in each state. They may include offsets without a record.
+  struct Counts {
+    int64_t waiting = 0;
+    int64_t locked = 0;
+    int64_t delayed = 0;
+    int64_t archiving = 0;
+  };
+
+  // `progress` is the coordinator's answer to a claim.
+  SharePartition(const ShareConfig& config, const Progress& progress, Now now);
+
+  // Running locks and delays keep their deadlines.
+  void SetConfig(const ShareConfig& config);
+  // Reports the offsets that members may read. They end at the high watermark, or at the last
+  // stable offset under read_committed. Earlier records count as deleted, unless their holder still
+  // acknowledges them.
+  void SetReadable(LogPosition start, Offset end);
+  // Forgets all records from `position` on, because other records will get their offsets.
+  void LogTruncated(LogPosition position);
+
+  // A new session gets records only after the next update is stored. That update fails if an
+  // operator has reset the group while it was empty.
+  void OpenSession(SessionId session);
+  // Makes the records of the session available without a delay. Their deliveries count as failed.
+  void CloseSession(SessionId session, Now now);
+
+  // Returns the offset from which the driver should read for the fetch; nullopt if it must wait.
+  std::optional<Offset> NextRead(const Fetch& fetch, Now now) const;
+  // Locks records of `read`, and returns them in ascending order. If the result is empty, call
+  // NextRead() again.
+  std::vector<Delivery> Acquire(const Fetch& fetch, std::span<const LogBatch> read, Now now);
+  // Applies all acknowledgements or none. TakeResults() returns exactly one result for `request`.
+  void Acknowledge(RequestId request, SessionId session,
+                   std::span<const Acknowledgement> acknowledgements, Now now);
+  std::vector<AcknowledgementResult> TakeResults() { return updates_.TakeResults(); }
+
+  // Returns an update, which the driver sends until the coordinator stores or refuses it.
+  std::optional<ProgressUpdate> TakeUpdate(Now now);
+  void UpdateStored(UpdateNumber number) { updates_.Stored(number); }
+
+  // Returns at most `max_records` records. Later calls return them again, until they are committed.
+  std::vector<DeadLetters> PendingDeadLetters(int64_t max_records) const;
+  void DeadLettersCommitted(OffsetRange offsets);
+
+  void Tick(Now now);
+  MonotonicTime NextDeadline() const;
+  // Answers the waiting acknowledgements. After this, call only TakeResults().
+  void Close() { updates_.Close(); }
+
+  // Returns the offset below which all records are finished.
+  Offset start_offset() const { return records_.first_offset().value_or(end_.offset); }
+  Counts counts() const;
+  const Totals& totals() const { return totals_; }
+
+ private:
+  struct Session {
+    UpdateNumber first_update;
+    // The record that the session has most recently got for its last attempt.
+    OffsetRange last_attempt = {};
+    bool previous_fetch_was_last_attempt = false;
+  };
+
+  // Returns how many records the fetch may lock now; 0 or less if it must wait.
+  int64_t Allowance(const Fetch& fetch, Now now) const;
+  // Returns the first readable offset of a stage.
+  std::optional<Offset> FirstReadable(Stage stage) const;
+  // Like NextRead(), for any session, and without last attempts.
+  std::optional<Offset> NextOrdinaryRead() const;
+  bool MayGetLastAttempt(SessionId session) const;
+  bool Holds(SessionId session, const Acknowledgement& acknowledgement) const;
+  void Apply(const Acknowledgement& acknowledgement, RecordRange range, Now now);
+  void FailDelivery(const RecordRange& range, Duration delay, Now now);
+  void MakeAvailable(OffsetRange offsets, int32_t delivery_count);
+  void Archive(const RecordRange& range, ArchiveReason reason);
+  // Removes the records, and adds their number to `total`.
+  void Finish(OffsetRange offsets, int64_t& total);
+  // Finishes the records of `offsets` that wait for a retry and are below the start of the log.
+  void DropDeleted(OffsetRange offsets);
+
+  ShareConfig config_;
+  const ClaimId claim_;
+  // The position of the first record that has never been delivered.
+  LogPosition end_;
+  Totals totals_;
+  UnfinishedRecords records_;
+  UpdateQueue updates_;
+  OffsetRange readable_;
+  std::map<SessionId, Session> sessions_;
+};
+
+}  // namespace conclave::share
+
+#endif  // CONCLAVE_BROKER_SHARE_SHARE_PARTITION_H_

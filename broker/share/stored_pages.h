@@ -1,0 +1,19 @@
+#ifndef CONCLAVE_BROKER_SHARE_STORED_PAGES_H_
+#define CONCLAVE_BROKER_SHARE_STORED_PAGES_H_
+
+#include "broker/share/progress.h"
+#include "broker/share/unfinished_records.h"
+
+namespace conclave::share {
+
+// Returns the stored form of the pages that have changed since the last call. A running delivery is
+// not counted, so that a change of the leader uses up no attempt.
+Pages ExportChangedPages(UnfinishedRecords& records, Now now);
+
+// Returns the records of stored pages. Those that need a delivery have the stage kDelayed, with a
+// deadline of `now` or later.
+UnfinishedRecords ImportPages(const Pages& pages, Now now);
+
+}  // namespace conclave::share
+
+#endif  // CONCLAVE_BROKER_SHARE_STORED_PAGES_H_

@@ -1,0 +1,49 @@
+#ifndef CONCLAVE_BROKER_SHARE_TYPES_H_
+#define CONCLAVE_BROKER_SHARE_TYPES_H_
+
+#include <algorithm>
+#include <cstdint>
+
+#include "broker/coordinator/types.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/strong_int.h"
+
+namespace conclave::share {
+
+using coordinator::Now;
+using coordinator::RequestId;
+
+// Identifies the share session of one member at the leader. The driver never uses an id again.
+using SessionId = StrongInt<struct ShareSessionIdTag, uint64_t>;
+
+// The offsets from `begin` to `end`, without `end`.
+struct OffsetRange {
+  Offset begin;
+  Offset end;
+
+  bool empty() const { return end <= begin; }
+  int64_t size() const { return empty() ? 0 : end - begin; }
+  // Returns the first `count` offsets, or all if there are fewer.
+  OffsetRange First(int64_t count) const { return {begin, begin + std::min(count, size())}; }
+  OffsetRange Intersect(OffsetRange other) const {
+    return {std::max(begin, other.begin), std::min(end, other.end)};
+  }
+
+  friend bool operator==(const OffsetRange&, const OffsetRange&) = default;
+};
+
+// An offset, with the leader epoch of the record before it. The epoch lets a new leader detect a
+// truncation of the log (KIP-320). It is -1 only for the offset 0.
+struct LogPosition {
+  Offset offset;
+  LeaderEpoch epoch{-1};
+
+  friend bool operator==(const LogPosition&, const LogPosition&) = default;
+};
+
+// The reason why a record will not be delivered again, although no member has accepted it.
+enum class ArchiveReason : uint8_t { kNone, kRejected, kDeliveryLimit };
+
+}  // namespace conclave::share
+
+#endif  // CONCLAVE_BROKER_SHARE_TYPES_H_

@@ -1,0 +1,91 @@
+#ifndef CONCLAVE_BROKER_SHARE_UNFINISHED_RECORDS_H_
+#define CONCLAVE_BROKER_SHARE_UNFINISHED_RECORDS_H_
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "broker/share/progress.h"
+#include "broker/share/types.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/strong_int.h"
+#include "common/base/types/time.h"
+
+namespace conclave::share {
+
+enum class Stage : uint8_t {
+  kAvailable,
+  kLastAttempt,  // The record is available, and its next delivery is the last one.
+  kLocked,
+  kDelayed,
+  kArchiving,  // The record waits for its dead letter.
+};
+
+struct RecordState {
+  Stage stage = Stage::kAvailable;
+  // For a locked record, this includes the running delivery.
+  int32_t delivery_count = 0;
+  SessionId holder = {};
+  // The end of the lock or of the delay.
+  MonotonicTime deadline = MonotonicTime::Never();
+  // For kArchiving: the reason, and the update that stores it.
+  ArchiveReason reason = ArchiveReason::kNone;
+  UpdateNumber stored_by = {};
+
+  friend bool operator==(const RecordState&, const RecordState&) = default;
+};
+
+// Consecutive records with the same state.
+struct RecordRange {
+  OffsetRange offsets;
+  RecordState state;
+};
+
+// Stores the states of the records that have been delivered and are not finished. It joins
+// neighbours with the same state, and knows nothing about batches. Not thread-safe.
+class UnfinishedRecords {
+ public:
+  // Adds the records, or replaces their state. Both methods ignore an empty range.
+  void Put(OffsetRange offsets, const RecordState& state);
+  void Erase(OffsetRange offsets);
+
+  // Returns the records within `offsets`, in ascending order.
+  std::vector<RecordRange> Within(OffsetRange offsets) const;
+  // Returns the first records of a stage at or after `from`.
+  std::optional<RecordRange> Find(Stage stage, Offset from = Offset()) const;
+  // Returns the records with the earliest deadline; nullopt if no record has one.
+  std::optional<RecordRange> NextDue() const;
+  std::optional<Offset> first_offset() const;
+
+  // These methods count records.
+  int64_t size() const { return size_; }
+  int64_t Count(Stage stage) const;
+  int64_t CountHeldBy(SessionId session) const;
+
+  // Returns the numbers of the pages that have changed since the last call.
+  std::set<int64_t> TakeChangedPages() { return std::exchange(changed_pages_, {}); }
+
+ private:
+  using Ranges = std::map<Offset, RecordRange>;
+
+  void Insert(const RecordRange& range);
+  RecordRange Remove(Ranges::const_iterator position);
+  void AddToCounts(const RecordState& state, int64_t records);
+  void MarkChanged(OffsetRange offsets);
+
+  // All three containers identify a range by its end offset.
+  Ranges ranges_;
+  std::set<std::pair<Stage, Offset>> by_stage_;
+  std::set<std::pair<MonotonicTime, Offset>> by_deadline_;
+  int64_t size_ = 0;
+  std::map<Stage, int64_t> stage_counts_;
+  std::map<SessionId, int64_t> held_counts_;
+  std::set<int64_t> changed_pages_;
+};
+
+}  // namespace conclave::share
+
+#endif  // CONCLAVE_BROKER_SHARE_UNFINISHED_RECORDS_H_

@@ -1,0 +1,128 @@
+#include "tests/simulation/share/queue_history.h"
+
+#include <algorithm>
+
+namespace conclave::share {
+
+using enum Acknowledgement::Type;
+
+void QueueHistory::Delivered(ClaimId claim, SessionId session, const Delivery& delivery,
+                             MonotonicTime now) {
+  const int32_t count = delivery.delivery_count;
+  for (Offset offset = delivery.offsets.begin; offset < delivery.offsets.end; ++offset) {
+    Record& record = records_[offset];
+    Require(!is_reset_ && offset >= first_offset_, "a delivery ignores a reset", offset);
+    Require(log_.IsRecord(offset), "a marker or an aborted record is delivered", offset);
+    Require(!record.is_confirmed, "a confirmed record is delivered again", offset);
+    Require(!record.has_dead_letter, "a dead letter is delivered again", offset);
+    Require(count <= config_.delivery_limit, "the delivery count exceeds the limit", offset);
+    Require(count > record.confirmed_releases && count <= record.highest_count + 1,
+            "the stored delivery count is wrong", offset);
+    record.highest_count = std::max(record.highest_count, count);
+    if (const auto old = locks_[claim].find(offset); old != locks_[claim].end()) {
+      Require(!IsHeld(old->second, now), "two locks overlap", offset);
+      Require(now >= old->second.retry_time, "a retry comes too early", offset);
+      Require(count == old->second.delivery_count + 1, "the delivery count is wrong", offset);
+    }
+    locks_[claim][offset] = {session, now + config_.lock_duration, count};
+    record.may_be_archived |= count == config_.delivery_limit;
+  }
+}
+
+void QueueHistory::Sent(ClaimId claim, SessionId session, RequestId request,
+                        const Acknowledgement& acknowledgement, MonotonicTime now) {
+  const OffsetRange offsets = acknowledgement.offsets;
+  bool is_holder = true;
+  for (Offset offset = offsets.begin; offset < offsets.end; ++offset) {
+    const Lock& lock = locks_[claim].at(offset);
+    is_holder &= lock.holder == session && IsHeld(lock, now);
+  }
+  requests_[request] = {acknowledgement, is_holder};
+  for (Offset offset = offsets.begin; is_holder && offset < offsets.end; ++offset) {
+    Lock& lock = locks_[claim].at(offset);
+    lock.deadline = acknowledgement.type == kRenew ? now + config_.lock_duration : now;
+    if (acknowledgement.type == kReturn) --lock.delivery_count;
+    if (acknowledgement.type == kRelease) {
+      lock.retry_time = now + std::min(config_.max_retry_delay,
+                                       config_.retry_delay * (1 << (lock.delivery_count - 1)));
+    }
+    records_[offset].was_accepted |= acknowledgement.type == kAccept;
+    records_[offset].may_be_archived |= acknowledgement.type == kReject;
+  }
+}
+
+void QueueHistory::Answered(const AcknowledgementResult& result) {
+  using enum AcknowledgementResult::Outcome;
+  const auto request = requests_.extract(result.request);
+  if (!request) return Require(false, "an acknowledgement gets two results", Offset(-1));
+  const auto& [acknowledgement, is_from_holder] = request.mapped();
+  const OffsetRange offsets = acknowledgement.offsets;
+  const bool is_refused = result.outcome == kNotHeld || result.outcome == kInvalidRequest;
+  Require(is_from_holder || is_refused, "a former holder acknowledges", offsets.begin);
+  Require(!is_from_holder || !is_refused, "the holder cannot acknowledge", offsets.begin);
+  if (result.outcome != kConfirmed) return;
+  for (Offset offset = offsets.begin; offset < offsets.end; ++offset) {
+    Record& record = records_[offset];
+    if (acknowledgement.type == kRelease) ++record.confirmed_releases;
+    if (acknowledgement.type != kAccept && acknowledgement.type != kReject) continue;
+    Require(!record.is_confirmed, "a confirmed record is confirmed again", offset);
+    record.is_confirmed = true;
+    record.needs_dead_letter = acknowledgement.type == kReject && config_.has_dead_letters;
+  }
+}
+
+void QueueHistory::DeadLettersCommitted(OffsetRange offsets) {
+  for (Offset offset = offsets.begin; offset < offsets.end; ++offset) {
+    Require(records_[offset].may_be_archived, "a record is archived without a reason", offset);
+    records_[offset].has_dead_letter = true;
+  }
+}
+
+void QueueHistory::Stored(const Progress& progress, MonotonicTime now) {
+  const Offset start = progress.start_offset();
+  Require(start >= stored_start_, "the start offset falls", start);
+  const auto& locks = locks_[progress.claim];
+  for (auto lock = locks.lower_bound(stored_start_); lock != locks.end() && lock->first < start;
+       ++lock)
+    Require(!IsHeld(lock->second, now), "the start offset passes a locked record", lock->first);
+  stored_start_ = start;
+  int64_t unfinished = 0;
+  for (const auto& [number, page] : progress.pages) {
+    for (const StoredRange& range : page) unfinished += range.offsets.size();
+  }
+  Require(unfinished <= config_.max_unfinished, "too many records are unfinished", start);
+}
+
+QueueHistory QueueHistory::Reset(Offset start) {
+  is_reset_ = true;
+  QueueHistory next(config_, log_, start);
+  next.records_.insert(records_.begin(), records_.lower_bound(start));
+  return next;
+}
+
+void QueueHistory::CheckEnd() {
+  for (const auto& [id, request] : requests_)
+    Require(false, "an acknowledgement gets no result", request.acknowledgement.offsets.begin);
+  if (is_reset_) return;
+  Require(stored_start_ == log_.offsets().end, "the group makes no progress", stored_start_);
+  for (const auto& [offset, record] : records_)
+    Require(record.has_dead_letter || !record.needs_dead_letter, "a dead letter is missing",
+            offset);
+  for (const Offset offset : log_.PresentRecords()) {
+    const Record& record = records_[offset];
+    if (offset < first_offset_ || record.was_accepted) continue;
+    Require(record.may_be_archived, "a record is lost", offset);
+    Require(record.has_dead_letter || !config_.has_dead_letters, "a dead letter is missing",
+            offset);
+  }
+}
+
+bool QueueHistory::IsHeld(const Lock& lock, MonotonicTime now) const {
+  return now < lock.deadline && !closed_sessions_.contains(lock.holder);
+}
+
+void QueueHistory::Require(bool holds, const char* violation, Offset offset) {
+  if (!holds && violation_.empty()) violation_ = violation + (" at offset " + ToString(offset));
+}
+
+}  // namespace conclave::share
