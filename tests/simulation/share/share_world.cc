@@ -46,12 +46,11 @@ std::string ShareWorld::Run() {
     Step();
   members_.clear();
   for (const MonotonicTime end = now_ + UpdateQueue::kTimeout; now_ <= end;) Step();
-  if (has_invalid_update_) return "a leader sends a malformed update";
   for (QueueHistory& history : histories_) {
     history.CheckEnd();
     if (!history.violation().empty()) return history.violation();
   }
-  return "";
+  return has_invalid_update_ ? "a leader sends a malformed update" : "";
 }
 
 void ShareWorld::Step() {

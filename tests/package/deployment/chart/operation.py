@@ -120,8 +120,13 @@ def three_brokers_become_four():
 def a_rollback_cancels_an_unfinished_decommission():
     revision = json.loads(run("helm status conclave --output json"))["version"]
     admin("balance throttle 1KiB")
-    helm_upgrade("--set brokers.replicas=3 --timeout 20s", fails=True)
-    wait_until(lambda: brokers()[4]["decommissioned"], "the decommission has begun")
+    # After its timeout, Helm deletes the permissions of the job. On a slow machine, the job has not
+    # begun the decommission by then, so the test repeats the command, as an operator would.
+    for seconds in (20, 60, 180):
+        helm_upgrade(f"--set brokers.replicas=3 --timeout {seconds}s", fails=True)
+        if brokers()[4]["decommissioned"]:
+            break
+    assert brokers()[4]["decommissioned"], "the decommission has not begun"
     run(f"helm rollback conclave {revision} --wait --timeout 14m")
     assert not brokers()[4]["decommissioned"]
     admin("balance throttle none")
