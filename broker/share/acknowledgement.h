@@ -34,9 +34,9 @@ struct AcknowledgementResult {
   enum class Outcome {
     // The acknowledgements are durable. A renewal lasts only as long as the leader.
     kConfirmed,
-    // Nothing has changed, because a range is empty or the ranges do not ascend.
+    // The leader refuses the request, because its ranges of offsets are empty or do not ascend.
     kInvalidRequest,
-    // Nothing has changed, because the session does not hold one of the records.
+    // The leader refuses the request, because the session does not hold one of the records.
     kNotHeld,
     // The coordinator has not answered in time. The records may be delivered again.
     kTimedOut,

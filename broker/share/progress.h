@@ -25,7 +25,7 @@ using UpdateNumber = StrongInt<struct UpdateNumberTag, uint64_t>;
 struct StoredRange {
   OffsetRange offsets;
   int32_t failed_deliveries = 0;
-  // If there is a reason, the records wait for their dead letters.
+  // If this is not kNone, the leader must still write the records to the topic for dead letters.
   ArchiveReason reason = ArchiveReason::kNone;
   // The time of the next delivery, and the delay that was left when the range was stored. A new
   // leader waits at most for this delay, even if its clock is wrong.
@@ -77,7 +77,7 @@ struct ProgressUpdate {
   UpdateNumber number;
   LogPosition end;
   Totals totals = {};
-  // Each page replaces the stored one. An empty page deletes it.
+  // Each page replaces the stored page with the same number. An empty page deletes that page.
   Pages pages = {};
 };
 

@@ -79,7 +79,8 @@ class SharePartition {
   std::optional<ProgressUpdate> TakeUpdate(Now now);
   void UpdateStored(UpdateNumber number) { updates_.Stored(number); }
 
-  // Returns at most `max_records` records. Later calls return them again, until they are committed.
+  // Returns at most `max_records` records that need a dead letter. Later calls return the same
+  // records, until the driver calls DeadLettersCommitted() for them.
   std::vector<DeadLetters> PendingDeadLetters(int64_t max_records) const;
   void DeadLettersCommitted(OffsetRange offsets);
 

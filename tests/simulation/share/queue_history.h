@@ -53,7 +53,7 @@ class QueueHistory {
     int32_t highest_count = 0;
     int32_t confirmed_releases = 0;
     bool was_accepted = false;
-    // A member has rejected the record, or has got its last delivery.
+    // A member has rejected the record, or its delivery count has reached the limit.
     bool may_be_archived = false;
     bool is_confirmed = false;
     bool has_dead_letter = false;
