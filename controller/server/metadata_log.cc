@@ -15,10 +15,10 @@ constexpr uint64_t kMaxResumeEntries = 10'000;
 constexpr size_t kMaxResumeBytes = 16 << 20;
 
 // Returns the rules for a controller that cannot know all revocations, because a part of its
-// metadata is unreadable. Authenticator takes the id "*" for every certificate of a client.
+// metadata is unreadable.
 SecurityMetadata WithUnknownRevocations() {
   v1::RevocationRecord record;
-  record.mutable_certificate()->set_id("*");
+  record.mutable_certificate()->set_id(RevocationList::kUnknownRevocations);
   SecurityMetadata security;
   security.revocations.Edit().Apply(record);
   return security;

@@ -104,6 +104,9 @@ class ErrorCode(enum.IntEnum):
     TRANSACTION_ABORTED = 146
     TRANSACTIONAL_ID_NOT_FOUND = 147
     UNSTABLE_OFFSET_COMMIT = 148
+    INVALID_RECORD_STATE = 160
+    SHARE_SESSION_LIMIT_REACHED = 161
+    FENCED_STATE_EPOCH = 162
 
 
 _RETRIABLE = messages.values_with_option("ErrorCode", "retriable")

@@ -1,18 +1,53 @@
 #ifndef CONCLAVE_COMMON_DATA_CONFIG_GROUP_CONFIG_H_
 #define CONCLAVE_COMMON_DATA_CONFIG_GROUP_CONFIG_H_
 
+#include <cstdint>
 #include <optional>
+#include <string>
 
+#include "absl/status/status.h"
 #include "common/base/types/time.h"
 #include "common/data/config/setting.h"
 
 namespace conclave {
 
+inline constexpr char kDeadLetterTopic[] = "errors.deadletterqueue.topic.name";
+
 // All settings that a group can have (KIP-848).
 const SettingsSchema& GroupSettings();
 
+// Checks the forms of values that GroupSettings() treats as any text. Returns INVALID_CONFIG.
+absl::Status CheckGroupSettings(const SettingMap& stored);
+
 // Returns consumer.session.timeout.ms; nullopt if the group's settings have no valid value for it.
 std::optional<Duration> SessionTimeoutOfGroup(const SettingMap& stored);
+
+// The settings of a share group that are in effect. GroupSettings() documents them.
+struct ShareGroupConfig {
+  struct Start {
+    enum { kLatest, kEarliest, kByAge } kind = kLatest;
+    Duration age = {};
+  };
+
+  // Absent: the group does not set share.auto.offset.reset.
+  std::optional<Start> start;
+  bool read_committed = false;
+  Duration lock_duration;
+  bool allows_renewal = true;
+  int64_t max_locks = 0;
+  int64_t max_unfinished = 0;
+  bool has_fair_shares = false;
+  Duration session_timeout;
+  Duration heartbeat_interval;
+  int32_t delivery_limit = 0;
+  Duration retry_delay;
+  Duration max_retry_delay;
+  // Empty: the group has no dead letters.
+  std::string dead_letter_topic;
+  bool copies_dead_records = true;
+};
+
+ShareGroupConfig ResolveShareGroupConfig(const SettingMap& stored);
 
 }  // namespace conclave
 

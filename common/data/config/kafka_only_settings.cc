@@ -39,13 +39,6 @@ SettingDefinition ThrottledReplicas(const char* key) {
   return definition;
 }
 
-SettingDefinition OnlyFalse(const char* key, const char* why) {
-  auto definition = WithoutEffect(key, SettingType::kChoice, "false", why);
-  definition.choices = {"false"};
-  definition.refused = {{"true", why}};
-  return definition;
-}
-
 SettingDefinition ThrottleRate(const char* key) {
   auto definition = Live(SettingScope::kOneBroker,
                          BytesSetting(key, INT64_MAX, 1, INT64_MAX,
@@ -79,7 +72,7 @@ std::vector<SettingDefinition> KafkaOnlyBrokerSettings() {
 std::vector<SettingDefinition> KafkaOnlyTopicSettings() {
   constexpr char kUploads[] = "bucket.upload.interval.ms decides when records are uploaded";
   return {
-      OnlyFalse("errors.deadletterqueue.group.enable", "Conclave has no share groups yet"),
+
       IgnoredInteger("file.delete.delay.ms", 60000, 0, INT64_MAX, "only brokers have this setting"),
       IgnoredInteger("flush.messages", INT64_MAX, 1, INT64_MAX,
                      "flush.policy decides when records are synced"),

@@ -203,6 +203,8 @@ std::vector<SettingDefinition> Definitions() {
               "key. A consumer that is further behind may miss the deletion."),
       UncleanLeaderElection(),
       DeletionProtection(),
+      Switch(kDeadLettersEnable,
+             "Whether share groups may write their dead letters to this topic."),
       CompressionType(),
       Integer("compression.gzip.level", "", -1, -1, 9,
               "The level for compression.type=gzip. -1: the default of zlib."),
@@ -312,6 +314,10 @@ bool IsProtectedFromDeletion(const std::map<std::string, std::string>& given) {
 
 bool IsUnsyncedAcknowledged(const std::map<std::string, std::string>& given) {
   return EffectiveValue(*TopicSettings().Find(kFlushPolicy), given) == "replicated";
+}
+
+bool AcceptsDeadLetters(const std::map<std::string, std::string>& given) {
+  return EffectiveValue(*TopicSettings().Find(kDeadLettersEnable), given) == "true";
 }
 
 bool IsCompacted(const std::map<std::string, std::string>& given) {

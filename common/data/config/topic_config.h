@@ -19,6 +19,7 @@ inline constexpr char kMinInsyncReplicas[] = "min.insync.replicas";
 inline constexpr char kUncleanLeaderElectionEnable[] = "unclean.leader.election.enable";
 inline constexpr char kDeletionProtection[] = "deletion.protection";
 
+inline constexpr char kDeadLettersEnable[] = "errors.deadletterqueue.group.enable";
 inline constexpr char kFlushPolicy[] = "flush.policy";
 inline constexpr char kRemoteStorageEnable[] = "remote.storage.enable";
 inline constexpr char kRemoteDeleteOnDisable[] = "remote.log.delete.on.disable";
@@ -100,6 +101,7 @@ bool IsUncleanElectionEnabled(const std::map<std::string, std::string>& given);
 bool IsProtectedFromDeletion(const std::map<std::string, std::string>& given);
 // Returns true with `flush.policy=replicated`.
 bool IsUnsyncedAcknowledged(const std::map<std::string, std::string>& given);
+bool AcceptsDeadLetters(const std::map<std::string, std::string>& given);
 bool IsCompacted(const std::map<std::string, std::string>& given);
 // Returns true with `remote.storage.enable=true`, unless `remote.log.copy.disable` is true, too.
 bool AsksForUploads(const std::map<std::string, std::string>& given);

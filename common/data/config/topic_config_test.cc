@@ -47,8 +47,7 @@ TEST(TopicConfigTest, UnsupportedValuesAreRefusedWithAReason) {
   };
   EXPECT_NE(message("flush.policy", "memory").find("replicated"), std::string::npos);
   EXPECT_NE(message("min.cleanable.dirty.ratio", "nan").find("from 0 to 1"), std::string::npos);
-  EXPECT_NE(message("errors.deadletterqueue.group.enable", "true").find("no share groups"),
-            std::string::npos);
+
   EXPECT_NE(message("min.insync.replica", "1").find("min.insync.replicas"), std::string::npos);
   EXPECT_NE(message("retention.ms", "soon").find("(ms)"), std::string::npos);
   EXPECT_EQ(CheckTopicConfigs({{"retention.ms", "0010"}})->at("retention.ms"), "10");

@@ -31,6 +31,8 @@ inline constexpr FeatureLevel kTierLevel = 4;
 inline constexpr FeatureLevel kLinkLevel = 4;
 // This level adds roles, ACLs for roles and for the groups of tokens, and revoked certificates.
 inline constexpr FeatureLevel kRoleLevel = 4;
+// This level adds share groups.
+inline constexpr FeatureLevel kShareLevel = 5;
 // Only programs that are built for tests support this level. It includes all real ones.
 inline constexpr FeatureLevel kTestLevel = 1000;
 

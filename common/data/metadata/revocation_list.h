@@ -18,6 +18,10 @@ absl::Status CheckRevokedCertificate(const v1::RevokedCertificate& certificate);
 // The certificates of clients that the nodes refuse.
 class RevocationList {
  public:
+  // A controller that has lost a part of its metadata adds this id, and then refuses the
+  // certificates of all clients. No stored revocation has this id.
+  static constexpr char kUnknownRevocations[] = "*";
+
   // Adds, replaces or removes one entry.
   void Apply(const v1::RevocationRecord& record);
 

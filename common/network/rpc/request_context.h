@@ -12,6 +12,7 @@
 namespace conclave {
 
 class JointWait;
+class ShareCredit;
 
 // Describes who sent a request, from where, and how long the client waits. The code that receives
 // requests of a protocol fills it in. Operations, and checks that run before them, read it.
@@ -43,6 +44,8 @@ struct RequestContext {
   bool is_throttled_by_protocol = false;
   // Set if this is the part of a fetch for one shard.
   std::shared_ptr<JointWait> joint_wait = nullptr;
+  // Set if this is the part of a share session for one shard.
+  std::shared_ptr<ShareCredit> share_credit = nullptr;
   // MethodTable sets this before an operation runs, and the operation checks each topic or group
   // with it. It is nullptr before that.
   std::shared_ptr<CallGuard> guard = nullptr;

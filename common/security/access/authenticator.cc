@@ -63,8 +63,7 @@ void Authenticator::FromProof(const PeerProof& proof, const RequestContext& clie
 absl::Status Authenticator::CheckNotRevoked(const PeerCertificate& certificate) const {
   if (certificate.node) return absl::OkStatus();
   const SecurityMetadata security = shared_.policy.Get();
-  // No stored revocation has this id. SecurityBeforeReplay() adds it.
-  if (security.revocations->Contains("*")) {
+  if (security.revocations->Contains(RevocationList::kUnknownRevocations)) {
     return MakeError(
         v1::NOT_READY,
         "this controller has lost a part of its metadata, so it cannot check whether "

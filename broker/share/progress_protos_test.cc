@@ -1,0 +1,34 @@
+#include "broker/share/progress_protos.h"
+
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "gmock/gmock.h"
+
+namespace conclave::share {
+namespace {
+
+TEST(ProgressProtosTest, KeepsEveryField) {
+  const Progress progress{ClaimId(7),
+                          LeaderEpoch(3),
+                          UpdateNumber(9),
+                          {Offset(2000), LeaderEpoch(2)},
+                          {1, 2, 3, 4},
+                          {{1,
+                            {{{Offset(1030), Offset(1033)},
+                              2,
+                              ArchiveReason::kDeliveryLimit,
+                              WallTime::FromUnixMillis(5000),
+                              Duration::Seconds(3)}}}}};
+  EXPECT_EQ(ToProto(progress).pages(0).ranges(0).reason(), v1::ShareRange::REASON_DELIVERY_LIMIT);
+  EXPECT_EQ(FromProto(ToProto(progress)), progress);
+}
+
+TEST(ProgressProtosTest, OnlyAnUpdateKeepsEmptyPages) {
+  v1::ShareProgress proto;
+  proto.add_pages()->set_number(4);
+  EXPECT_TRUE(UpdateFromProto(proto).pages.contains(4));
+  EXPECT_TRUE(FromProto(proto).pages.empty());
+}
+
+}  // namespace
+}  // namespace conclave::share
