@@ -82,11 +82,40 @@ void SharePartition::OpenSession(SessionId session) {
 
 void SharePartition::CloseSession(SessionId session, Now now) {
   sessions_.erase(session);
-  for (Offset next; records_.CountHeldBy(session) > 0;) {
-    const RecordRange range = records_.Find(Stage::kLocked, next).value();
-    if (range.state.holder == session) FailDelivery(range, Duration(), now);
-    next = range.offsets.end;
+  ReleaseOthers(session, {}, now);
+}
+
+void SharePartition::ReleaseOthers(SessionId session, std::span<const Delivery> kept, Now now) {
+  for (auto [rest, state] : HeldBy(session)) {
+    for (; !kept.empty(); kept = kept.subspan(1)) {
+      const OffsetRange common = rest.Intersect(kept.front().offsets);
+      if (!common.empty() && kept.front().delivery_count == state.delivery_count) {
+        if (rest.begin < common.begin)
+          FailDelivery({{rest.begin, common.begin}, state}, Duration(), now);
+        rest.begin = common.end;
+      }
+      if (kept.front().offsets.end > rest.end) break;
+    }
+    if (!rest.empty()) FailDelivery({rest, state}, Duration(), now);
   }
+}
+
+void SharePartition::ReturnRecords(SessionId session) {
+  for (const auto& [offsets, state] : HeldBy(session))
+    MakeAvailable(offsets, state.delivery_count - 1);
+}
+
+std::vector<RecordRange> SharePartition::HeldBy(SessionId session) const {
+  std::vector<RecordRange> held;
+  Offset next;
+  for (int64_t left = records_.CountHeldBy(session); left > 0;) {
+    const RecordRange range = records_.Find(Stage::kLocked, next).value();
+    next = range.offsets.end;
+    if (range.state.holder != session) continue;
+    held.push_back(range);
+    left -= range.offsets.size();
+  }
+  return held;
 }
 
 std::optional<Offset> SharePartition::NextRead(const Fetch& fetch, Now now) const {

@@ -64,6 +64,12 @@ class SharePartition {
   void OpenSession(SessionId session);
   // Makes the records of the session available without a delay. Their deliveries count as failed.
   void CloseSession(SessionId session, Now now);
+  // Does the same with the records that are not in `kept`, and leaves the session open. `kept` must
+  // ascend. A member that reconnects has not got the records that were under way.
+  void ReleaseOthers(SessionId session, std::span<const Delivery> kept, Now now);
+  // Makes the records of the session available. Their deliveries do not count.
+  void ReturnRecords(SessionId session);
+  bool HoldsRecords(SessionId session) const { return records_.CountHeldBy(session) > 0; }
 
   // Returns the offset from which the driver should read for the fetch; nullopt if it must wait.
   std::optional<Offset> NextRead(const Fetch& fetch, Now now) const;
@@ -77,6 +83,8 @@ class SharePartition {
 
   // Returns an update, which the driver sends until the coordinator stores or refuses it.
   std::optional<ProgressUpdate> TakeUpdate(Now now);
+  // Causes an update without a change, which fails if the claim has ended.
+  void CheckClaim() { updates_.RequestUpdate(); }
   void UpdateStored(UpdateNumber number) { updates_.Stored(number); }
 
   // Returns at most `max_records` records that need a dead letter. Later calls return the same
@@ -91,6 +99,10 @@ class SharePartition {
 
   // Returns the offset below which all records are finished.
   Offset start_offset() const { return records_.first_offset().value_or(end_.offset); }
+  // Returns the offset of the first record that has never been delivered.
+  Offset end_offset() const { return end_.offset; }
+  int64_t unfinished() const { return records_.size(); }
+  ClaimId claim() const { return claim_; }
   Counts counts() const;
   const Totals& totals() const { return totals_; }
 
@@ -109,6 +121,7 @@ class SharePartition {
   // Like NextRead(), for any session, and without last attempts.
   std::optional<Offset> NextOrdinaryRead() const;
   bool MayGetLastAttempt(SessionId session) const;
+  std::vector<RecordRange> HeldBy(SessionId session) const;
   bool Holds(SessionId session, const Acknowledgement& acknowledgement) const;
   void Apply(const Acknowledgement& acknowledgement, RecordRange range, Now now);
   void FailDelivery(const RecordRange& range, Duration delay, Now now);

@@ -33,7 +33,7 @@ struct OffsetRange {
 };
 
 // An offset, with the leader epoch of the record before it. The epoch lets a new leader detect a
-// truncation of the log (KIP-320). It is -1 only for the offset 0.
+// truncation of the log (KIP-320). It is -1 if it is unknown.
 struct LogPosition {
   Offset offset;
   LeaderEpoch epoch{-1};

@@ -145,8 +145,11 @@ void AddSettingMethods(MethodRegistrar& methods, ControllerCore& core) {
   methods.AddChange(admin_methods::kAlterBrokerConfigs, [&core](const auto& request, Now now) {
     return AlterBrokerConfigs(core.speculative(), core.reports(), request, now);
   });
-  methods.AddChange(admin_methods::kAlterGroupConfigs, [&core](const auto& request, Now now) {
-    return AlterGroupConfigs(core.speculative(), request, now);
+  methods.AddChange(admin_methods::kAlterGroupConfigs, [&core](const auto& request, Now now,
+                                                               Permissions& client) {
+    return AlterGroupConfigs(core.speculative(), request, now, [&client](const std::string& topic) {
+      return client.Check(v1::ACL_OPERATION_WRITE, v1::RESOURCE_TYPE_TOPIC, topic);
+    });
   });
   methods.AddRead(admin_methods::kDescribeGroupConfigs, [&core](const auto& request) {
     return DescribeGroupConfigs(core.committed(), request);

@@ -6,13 +6,31 @@
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/config/group_config.h"
+#include "common/data/metadata/topic_name.h"
 #include "controller/core/base/batch_builder.h"
 #include "controller/core/base/config_changes.h"
 
 namespace conclave::controller {
 
+namespace {
+
+absl::Status CheckDeadLetterTopic(const ConfigMap& before, const ConfigMap& after,
+                                  const CheckWrite& check_write) {
+  const std::string topic = ResolveShareGroupConfig(after).dead_letter_topic;
+  if (topic.empty() || topic == ResolveShareGroupConfig(before).dead_letter_topic)
+    return absl::OkStatus();
+  if (CheckTopicName(topic).ok() && !topic.starts_with("__")) return check_write(topic);
+  return MakeError(
+      v1::INVALID_CONFIG,
+      absl::StrCat(kDeadLetterTopic,
+                   " must be a valid name of a topic, and must not begin with \"__\""));
+}
+
+}  // namespace
+
 absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterGroupConfigs(
-    const MetadataImage& image, const v1::AlterConfigsRequest& request, Now now) {
+    const MetadataImage& image, const v1::AlterConfigsRequest& request, Now now,
+    const CheckWrite& check_write) {
   const std::string& group = request.name();
   if (group.empty() || group.size() > kMaxNameBytesWithSettings) {
     return MakeError(v1::INVALID_GROUP_ID,
@@ -22,6 +40,8 @@ absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterGroupConfigs(
   const ConfigMap& before = image.ConfigsOfGroup(group);
   ASSIGN_OR_RETURN(const ConfigMap after,
                    ApplyAlterations(GroupSettings(), image.feature_level(), before, request));
+  RETURN_IF_ERROR(CheckGroupSettings(after));
+  RETURN_IF_ERROR(CheckDeadLetterTopic(before, after, check_write));
   if (before.empty() && !after.empty() && image.group_configs().size() >= kMaxGroupsWithSettings) {
     return MakeError(v1::POLICY_VIOLATION,
                      absl::StrCat(kMaxGroupsWithSettings,

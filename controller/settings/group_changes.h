@@ -2,6 +2,8 @@
 #define CONCLAVE_CONTROLLER_SETTINGS_GROUP_CHANGES_H_
 
 #include <cstddef>
+#include <functional>
+#include <string>
 
 #include "absl/status/statusor.h"
 #include "common/data/metadata/image.h"
@@ -9,6 +11,9 @@
 #include "controller/core/base/change.h"
 
 namespace conclave::controller {
+
+// Returns an error unless the user may write to the topic, which is to get dead letters.
+using CheckWrite = std::function<absl::Status(const std::string& topic)>;
 
 // As in Kafka, the settings of a group stay until somebody unsets them, even if the group is
 // deleted. These limits keep the metadata small.
@@ -18,7 +23,8 @@ inline constexpr size_t kMaxNameBytesWithSettings = 255;
 // Changes the settings of a group, which need not exist. Returns the errors of ApplyAlterations(),
 // and INVALID_GROUP_ID or POLICY_VIOLATION at the limits above.
 absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterGroupConfigs(
-    const MetadataImage& image, const v1::AlterConfigsRequest& request, Now now);
+    const MetadataImage& image, const v1::AlterConfigsRequest& request, Now now,
+    const CheckWrite& check_write);
 
 v1::DescribeGroupConfigsResponse DescribeGroupConfigs(
     const MetadataImage& image, const v1::DescribeGroupConfigsRequest& request);

@@ -53,7 +53,8 @@ class PeerCaller {
             Request request, std::type_identity_t<Done<Response>> done,
             Duration timeout = kTimeout) {
     if (!endpoint.ok()) return executor_.Post([done, why = endpoint.status()] { done(why); });
-    request.set_cluster_id(cluster_id_.ToBytes());
+    // A request without this field must name its topics by their ids.
+    if constexpr (requires { request.cluster_id(); }) request.set_cluster_id(cluster_id_.ToBytes());
     CallMethod(transport_, *endpoint, method, request,
                {.deadline = executor_.clock().Now() + timeout,
                 .node = NodeLabel(ActiveBrokerAt(image_, *endpoint))},

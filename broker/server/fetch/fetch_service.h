@@ -35,6 +35,8 @@ class FetchService {
                std::shared_ptr<ReadBudget> budget, size_t shards);
 
   void AddMethods(MethodTable& table);
+  // Returns a context that finds only the partitions for which the caller has the permission.
+  FetchContext ContextOf(const RequestContext& caller);
   const ReplicaSelector& selector() const { return selector_; }
 
  private:
@@ -48,8 +50,6 @@ class FetchService {
   template <class Request>
   using Requests = std::map<uint64_t, Running<Request>>;
 
-  // Returns a context that finds only the partitions for which the caller has the permission.
-  FetchContext ContextOf(const RequestContext& caller);
   // Creates and starts a request. Passes it a callback that removes it from `requests`.
   template <class Request, class... Arguments>
   void Start(Requests<Request>& requests, FetchContext context, Arguments&&... arguments);

@@ -9,6 +9,7 @@
 #include "broker/server/routing/routed_fetch_session.h"
 #include "broker/server/routing/routed_fetch_stream.h"
 #include "broker/server/routing/routed_member.h"
+#include "broker/server/routing/routed_share_session.h"
 #include "broker/server/routing/split_request.h"
 #include "broker/server/services/request_limits.h"
 #include "common/base/error/error.h"
@@ -130,6 +131,7 @@ void Router::AddMethods(MethodTable& table) {
   AddStream<RoutedFetchStream>(table, fetch_methods::kFetchStreamWithPayloads);
   AddStream<RoutedFetchSession>(table, fetch_methods::kFetchSessionWithPayloads);
   AddStream<RoutedMember>(table, group_methods::kMember);
+  AddStream<RoutedShareSession>(table, share_methods::kShareSessionWithPayloads);
   routes::ToChosenShards([&](const AnyMethod& method) {
     CHECK(table.Names().contains(method.name)) << "the router has no code for " << method.name;
   });

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "broker/server/routing/router.h"
+#include "broker/server/shares/share_service.h"
 #include "common/base/types/ids.h"
 #include "common/data/metadata/partition.h"
 
@@ -112,14 +113,18 @@ Shard::Shard(const Context& context, int number, const ShardScope& scope,
                  return tiers_.HasCommitted(id, producer);
                }),
       tiers_(replicas_, context.bucket, context.config.bucket, context.upload_bytes, executor_),
-      links_(replicas_, context.bucket, context.sources, peers_, *controllers_) {
+      links_(replicas_, context.bucket, context.sources, peers_, *controllers_),
+      shares_(std::make_unique<ShareService>(ShareContextOf(fetch_, replicas_, peers_))) {
   replicas_.SetObserver([this](const MetadataDelta* delta) {
     groups_.OnMetadata(delta);
     transactions_.OnMetadata();
     tiers_.OnMetadata(delta);
     links_.OnChange();
+    shares_->OnMetadata();
   });
 }
+
+Shard::~Shard() = default;
 
 void Shard::AddMethods(MethodTable& table) {
   const std::set<std::string> before = table.Names();
@@ -130,6 +135,7 @@ void Shard::AddMethods(MethodTable& table) {
   transactions_.AddMethods(table);
   markers_.AddMethods(table);
   links_.AddMethods(table);
+  shares_->AddMethods(table);
   std::set<std::string> added = table.Names();
   for (const std::string& name : before) added.erase(name);
   Router::CheckRoutes(std::move(added));

@@ -32,6 +32,8 @@
 
 namespace conclave::broker {
 
+class ShareService;
+
 // A part of a broker's partitions, all in one data directory, with the services that use them. One
 // executor runs all of it.
 //
@@ -87,6 +89,7 @@ class Shard {
   // `number` counts the shards of all directories.
   Shard(const Context& context, int number, const ShardScope& scope, const DirectorySetup& setup,
         SharedDirectory& directory, const Events& events);
+  ~Shard();
 
   // Adds the operations for clients. Those for other brokers are in replicas().
   void AddMethods(MethodTable& table);
@@ -132,6 +135,7 @@ class Shard {
   OrphanFinder orphans_;
   ShardTiers tiers_;
   ShardLinks links_;
+  const std::unique_ptr<ShareService> shares_;
 };
 
 }  // namespace conclave::broker

@@ -1,0 +1,96 @@
+#ifndef CONCLAVE_BROKER_SERVER_SHARES_PARTITION_MEMBERS_H_
+#define CONCLAVE_BROKER_SERVER_SHARES_PARTITION_MEMBERS_H_
+
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "broker/server/shares/share_receiver.h"
+#include "broker/share/acquisition.h"
+#include "broker/share/share_partition.h"
+#include "broker/share/types.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/strong_int.h"
+#include "common/base/types/time.h"
+#include "common/data/metadata/partition.h"
+
+namespace conclave::broker {
+
+// The members that read one share partition, and the order in which they get records.
+//
+// Not thread-safe; use it on the shard's executor.
+class PartitionMembers {
+ public:
+  // A member whose stream has broken keeps its locks for this time.
+  static constexpr Duration kReconnectTime = Duration::Seconds(1);
+
+  // The user is a part of the name, so that nobody can take over the locks of another user.
+  struct Name {
+    std::string principal;
+    std::string member_id;
+
+    friend auto operator<=>(const Name&, const Name&) = default;
+  };
+
+  struct Member {
+    Name name;
+    // This is nullptr while the member may reconnect.
+    ShareReceiver* receiver = nullptr;
+    bool is_waiting = false;
+    // The time of the last call of Wake(), and the log end offset at that time.
+    MonotonicTime woken_at = {};
+    Offset log_end = {};
+  };
+
+  // `state` is empty until the progress is claimed. It must outlive this object.
+  PartitionMembers(const PartitionId& id, std::optional<share::SharePartition>& state)
+      : id_(id), state_(state) {}
+
+  // Call this once, when the state exists.
+  void OpenSessions();
+  // Adds a member, or moves it to a new stream. It then keeps only the locks in `held`. `receiver`
+  // must exist until it is detached.
+  share::SessionId Attach(const Name& name, ShareReceiver& receiver,
+                          std::span<const share::Delivery> held, share::Now now);
+  // A paused member gets no records. Tick() detaches it when it holds none, or at `deadline`.
+  void Pause(share::SessionId session, MonotonicTime deadline = MonotonicTime::Never()) {
+    paused_[session] = deadline;
+  }
+  void Resume(share::SessionId session) { paused_.erase(session); }
+  // Forgets the receiver. The member keeps its locks until `deadline`.
+  void Disconnect(share::SessionId session, MonotonicTime deadline);
+  // Detaches members because of an error. Their deliveries do not count.
+  void Expel(share::SessionId session, const absl::Status& why, share::Now now);
+  void ExpelUnauthorized(share::Now now);
+  // Detaches all receivers, because the share partition ends.
+  void Close(const absl::Status& why);
+
+  // Adds a member to the end of the queue for records. Returns false if it was in the queue.
+  bool Wake(share::SessionId session, Offset log_end, MonotonicTime now);
+  void Enqueue(share::SessionId session);
+  // Empties the queue, and returns its members without the paused ones.
+  std::vector<share::SessionId> TakeWaiting();
+
+  void Tick(share::Now now);
+  MonotonicTime NextDeadline() const;
+  const Member* Find(share::SessionId session) const;
+  size_t size() const { return members_.size(); }
+
+ private:
+  void Remove(share::SessionId session, const absl::Status& why, share::Now now);
+
+  const PartitionId id_;
+  std::optional<share::SharePartition>& state_;
+  share::SessionId last_session_;
+  std::map<share::SessionId, Member> members_;
+  std::map<Name, share::SessionId> sessions_;
+  std::map<share::SessionId, MonotonicTime> paused_;
+  std::vector<share::SessionId> waiting_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_SHARES_PARTITION_MEMBERS_H_

@@ -1,0 +1,112 @@
+#include "broker/server/shares/record_run.h"
+
+#include <algorithm>
+
+#include "broker/server/fetch/partition_read.h"
+#include "broker/server/fetch/slice_reader.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/record/batch_check.h"
+#include "common/data/record/batch_header.h"
+#include "common/data/record/record_conversion.h"
+
+namespace conclave::broker {
+
+RecordRun RecordRun::OfBatches(const Buffer& batches) {
+  RecordRun run;
+  for (SliceReader unread(batches); run.bytes_ < batches.size();) {
+    const BatchHeader header = SliceReader(unread).SkipBatch();
+    Buffer& batch = run.batches_.emplace_back();
+    unread.Read(
+        static_cast<size_t>(header.size_bytes()),
+        [&](const Slice& slice, size_t at, size_t size) { batch.Append(slice.Sub(at, size)); });
+    run.parts_.push_back({{header.base_offset, header.next_offset()},
+                          header.leader_epoch,
+                          header.count > 0 && !header.is_control()});
+    run.bytes_ += batch.size();
+  }
+  return run;
+}
+
+absl::StatusOr<RecordRun> RecordRun::OfRecords(const Buffer& batches, Offset from,
+                                               size_t max_bytes) {
+  const RecordRun stored = OfBatches(batches);
+  RecordRun run;
+  size_t unpacked_bytes = 0;
+  for (size_t i = 0; i < stored.parts_.size() && unpacked_bytes < kMostDecodedBytes; ++i) {
+    const share::LogBatch& batch = stored.parts_[i];
+    RETURN_IF_ERROR(CheckBatch(stored.batches_[i]).status());
+    int next_record = run.records_.size();
+    const AppendedRecords decoded = AppendRecordsWithin(
+        {max_bytes - std::min(max_bytes, run.bytes_), run.records_.empty(), kMostDecodedBytes},
+        stored.batches_[i], from, run.records_);
+    run.bytes_ += decoded.bytes;
+    unpacked_bytes += decoded.unpacked_bytes;
+    for (; next_record < run.records_.size(); ++next_record) {
+      const Offset offset(run.records_[next_record].offset());
+      run.AddPart({{from, offset}, batch.epoch, /*is_deliverable=*/false});
+      from = offset + 1;
+      run.AddPart({{offset, from}, batch.epoch});
+    }
+    if (!decoded.status.ok()) {
+      // Records that cannot be decoded get a run of their own.
+      if (!run.parts_.empty()) break;
+      run.decode_error_ = decoded.status;
+      run.AddPart({{from, batch.offsets.end}, batch.epoch, batch.is_deliverable});
+      break;
+    }
+    run.AddPart({{from, decoded.next}, batch.epoch, /*is_deliverable=*/false});
+    from = decoded.next;
+    if (from < batch.offsets.end) break;
+  }
+  return run;
+}
+
+void RecordRun::AddPart(const share::LogBatch& part) {
+  if (part.offsets.empty()) return;
+  if (parts_.empty() || parts_.back().epoch != part.epoch ||
+      parts_.back().is_deliverable != part.is_deliverable)
+    return parts_.push_back(part);
+  parts_.back().offsets.end = part.offsets.end;
+}
+
+size_t RecordRun::IndexOf(Offset offset) const {
+  const auto found = std::ranges::partition_point(
+      parts_, [&](const auto& part) { return part.offsets.end <= offset; });
+  return static_cast<size_t>(found - parts_.begin());
+}
+
+std::span<const share::LogBatch> RecordRun::From(Offset from, int64_t max_bytes,
+                                                 bool at_least_one) const {
+  const size_t first = IndexOf(from);
+  if (batches_.empty() || max_bytes >= static_cast<int64_t>(bytes_))
+    return std::span(parts_).subspan(first);
+  size_t end = first;
+  for (; end < parts_.size(); ++end) {
+    max_bytes -= static_cast<int64_t>(batches_[end].size());
+    if (max_bytes < 0 && (end > first || !at_least_one)) break;
+  }
+  return std::span(parts_).subspan(first, end - first);
+}
+
+Buffer RecordRun::BatchesOf(std::span<const share::Delivery> acquired) const {
+  Buffer batches;
+  size_t next = 0;
+  for (const share::Delivery& delivery : acquired) {
+    next = std::max(next, IndexOf(delivery.offsets.begin));
+    for (; next < batches_.size() && parts_[next].offsets.begin < delivery.offsets.end; ++next)
+      batches.Append(batches_[next]);
+  }
+  return batches;
+}
+
+std::vector<const v1::Record*> RecordRun::RecordsOf(share::OffsetRange offsets) const {
+  auto record = std::partition_point(records_.begin(), records_.end(), [&](const v1::Record& each) {
+    return Offset(each.offset()) < offsets.begin;
+  });
+  std::vector<const v1::Record*> found;
+  for (; record != records_.end() && Offset(record->offset()) < offsets.end; ++record)
+    found.push_back(&*record);
+  return found;
+}
+
+}  // namespace conclave::broker

@@ -1,0 +1,72 @@
+#ifndef CONCLAVE_BROKER_SERVER_SHARES_SHARE_CREDIT_H_
+#define CONCLAVE_BROKER_SERVER_SHARES_SHARE_CREDIT_H_
+
+#include <algorithm>
+#include <atomic>
+#include <cstdint>
+
+#include "common/base/executor/mutex.h"
+#include "common/base/types/strong_int.h"
+#include "common/base/types/time.h"
+#include "conclave/v1/share_session.pb.h"
+
+namespace conclave {
+
+// The records that the member of a share session may still get. All shards of the session spend the
+// same credit, so none locks a record that the member has not asked for. Thread-safe.
+class ShareCredit {
+ public:
+  struct Balance {
+    int64_t records = 0;
+    int64_t bytes = 0;
+    // False after the first records of a poll. Until then, one batch may exceed `bytes`.
+    bool is_untouched = true;
+    // The time of the last grant.
+    MonotonicTime granted_at = {};
+  };
+
+  // Adds the credit of a request.
+  void Grant(const v1::ShareSessionRequest& request, MonotonicTime now) {
+    const MutexLock lock(mutex_);
+    balance_ = {
+        std::min<int64_t>(std::max<int64_t>(balance_.records, 0) + request.credit(), INT32_MAX),
+        request.has_poll() ? std::max(request.poll().max_bytes(), 1) : INT64_MAX,
+        /*is_untouched=*/true, now};
+  }
+
+  // Returns the credit for records that the member will not get.
+  void Refund(int64_t records) {
+    const MutexLock lock(mutex_);
+    balance_.records += records;
+  }
+
+  void End() {
+    const MutexLock lock(mutex_);
+    balance_ = {};
+  }
+
+  // Calls `spend` with the balance, which it may lower. Returns false instead if no credit is left.
+  // Other shards wait meanwhile, so `spend` must be short.
+  template <class Function>
+  bool Spend(Function spend) {
+    const MutexLock lock(mutex_);
+    if (balance_.records <= 0 || balance_.bytes <= 0) return false;
+    spend(balance_);
+    return true;
+  }
+
+  bool IsLeft() {
+    return Spend([](const Balance&) {});
+  }
+
+  // The requests that the router has sent to shards, and that these have not begun yet.
+  std::atomic<int> queued_requests = 0;
+
+ private:
+  Mutex mutex_;
+  Balance balance_ ABSL_GUARDED_BY(mutex_);
+};
+
+}  // namespace conclave
+
+#endif  // CONCLAVE_BROKER_SERVER_SHARES_SHARE_CREDIT_H_

@@ -1,0 +1,118 @@
+#ifndef CONCLAVE_BROKER_SERVER_SHARES_SHARE_SESSION_H_
+#define CONCLAVE_BROKER_SERVER_SHARES_SHARE_SESSION_H_
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "broker/server/shares/group_settings_view.h"
+#include "broker/server/shares/share_context.h"
+#include "broker/server/shares/share_credit.h"
+#include "broker/server/shares/share_host.h"
+#include "broker/server/shares/share_hosts.h"
+#include "broker/server/shares/share_receiver.h"
+#include "broker/share/types.h"
+#include "common/base/executor/executor.h"
+#include "common/base/executor/lifetime.h"
+#include "common/base/types/strong_int.h"
+#include "common/data/metadata/partition.h"
+#include "common/network/rpc/client.h"
+#include "common/network/rpc/server_stream.h"
+#include "common/network/rpc/share_methods.h"
+#include "common/network/rpc/share_payloads.h"
+#include "conclave/v1/share_session.pb.h"
+
+namespace conclave::broker {
+
+// Serves the stream of one member for the partitions of one shard (share_session.proto). Behind a
+// router, it is one part of the member's session. The router then grants and ends the credit, and
+// the fields of a request only announce that.
+//
+// Not thread-safe; use it on the shard's executor.
+class ShareSession : private MessageHandler<v1::ShareSessionRequest>, private ShareReceiver {
+ public:
+  using Stream = TypedServerStream<v1::ShareSessionRequest, share_methods::SessionResponse>;
+
+  // `on_closed` must destroy this object. `hosts` must outlive it.
+  ShareSession(ShareHosts& hosts, std::unique_ptr<Stream> stream, std::function<void()> on_closed);
+  ~ShareSession() override { CancelPollTimer(); }
+  void Start() { stream_->Start(this); }
+
+ private:
+  struct Attachment {
+    ShareHost* host;
+    share::SessionId session;
+    // The number of the last poll that has got records here. Each poll gets one delivery.
+    uint64_t served_poll = 0;
+    // These deliveries wait for a round that confirms the leadership.
+    std::vector<std::pair<uint64_t, Locked>> unconfirmed = {};
+  };
+
+  // While the credit is ending, the session waits for its unconfirmed deliveries.
+  enum class CreditState { kNone, kGranted, kEnding };
+
+  void OnMessage(v1::ShareSessionRequest request) override;
+  void OnHalfClose() override;
+  void OnDrained() override { ScheduleFlush(); }
+  void OnAclsChanged() override;
+  void OnClosed(absl::Status) override;
+
+  absl::Status CheckAccess(const PartitionId& id) override;
+  std::optional<Demand> DemandFor(const PartitionId& id) override;
+  void OnLocked(const PartitionId& id, uint64_t round, Locked locked) override;
+  void OnConfirmed(const PartitionId& id, uint64_t round) override;
+  void OnDetached(const PartitionId& id, const absl::Status& why) override;
+
+  absl::Status Admit(const v1::ShareSessionRequest& request);
+  absl::Status Add(const v1::ShareSessionPartition& partition);
+  absl::Status Acknowledge(const v1::ShareAcknowledgements& request);
+  void Grant(const v1::ShareSessionRequest& request);
+  void EndCredit();
+  void StartPollTimer();
+  void CancelPollTimer();
+  void WakePartitions();
+  void AddResult(int64_t id, const absl::Status& status);
+  void AddError(const std::string& topic_id, int32_t partition, const absl::Status& why);
+  void ScheduleFlush();
+  void Flush();
+  // Leaves all partitions. After an error, the member may have time to reconnect.
+  void Disconnect(const absl::Status& why);
+  void End(const absl::Status& why);
+
+  ShareHosts& hosts_;
+  const ShareContext& context_;
+  const std::unique_ptr<Stream> stream_;
+  std::function<void()> on_closed_;
+  const bool is_part_;
+  const std::shared_ptr<ShareCredit> credit_;
+  std::optional<v1::ShareSessionOptions> options_;
+  GroupSettingsView settings_;
+  std::map<PartitionId, Attachment> partitions_;
+  // The partition after this one gets the first chance to use new credit.
+  PartitionId last_served_;
+  CreditState credit_state_ = CreditState::kNone;
+  std::optional<v1::SharePoll> poll_;
+  uint64_t polls_ = 0;
+  bool is_poll_served_ = false;
+  std::optional<TimerId> poll_timer_;
+  // The next message, and the bytes of the deliveries that are not sent yet.
+  share_methods::SessionResponse response_;
+  size_t unconfirmed_bytes_ = 0;
+  size_t response_bytes_ = 0;
+  int64_t missing_results_ = 0;
+  bool must_wake_ = false;
+  bool is_flush_scheduled_ = false;
+  bool is_closing_ = false;
+  bool has_ended_ = false;
+  Lifetime lifetime_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_SHARES_SHARE_SESSION_H_
