@@ -15,6 +15,7 @@
 #include "broker/kafka/security/quotas.h"
 #include "broker/kafka/security/sasl.h"
 #include "broker/kafka/security/users.h"
+#include "broker/kafka/shares/share_fetch.h"
 #include "broker/kafka/transactions/admin_apis.h"
 #include "broker/kafka/transactions/producer_apis.h"
 
@@ -25,6 +26,8 @@ ApiTable ServedApis() {
   apis.Add(&HandleProduce, ApiTable::Order::kPipelined);
   apis.Add(&HandleInitProducerId);
   apis.Add(&HandleFetch);
+  apis.Add(&HandleShareFetch);
+  apis.Add(&HandleShareAcknowledge);
   apis.Add(&HandleListOffsets);
   apis.Add(&HandleOffsetForLeaderEpoch);
   apis.Add(&HandleDeleteRecords);

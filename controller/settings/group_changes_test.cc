@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "common/base/error/error.h"
+#include "common/data/config/group_config.h"
 #include "controller/core/core_harness.h"
 
 namespace conclave::controller {
@@ -15,7 +16,8 @@ TEST(GroupChangesTest, StoresSettingsOfALimitedNumberOfGroups) {
     v1::AlterConfigsRequest request;
     request.set_name(group);
     (*request.mutable_set())["consumer.session.timeout.ms"] = "1m";
-    const auto change = AlterGroupConfigs(harness.core.speculative(), request, harness.now);
+    const auto change = AlterGroupConfigs(harness.core.speculative(), request, harness.now,
+                                          /*check_write=*/nullptr);
     if (change.ok()) harness.Append(change->batches);
     return ErrorCodeOf(change.status());
   };
@@ -31,6 +33,32 @@ TEST(GroupChangesTest, StoresSettingsOfALimitedNumberOfGroups) {
           .configs(0)
           .value(),
       "60000");
+}
+
+TEST(GroupChangesTest, ChecksTheSettingsOfShareGroups) {
+  const auto set = [](const std::string& key, const std::string& value,
+                      FeatureLevel level = kShareLevel) {
+    CoreHarness harness(level);
+    v1::AlterConfigsRequest request;
+    request.set_name("g");
+    (*request.mutable_set())[key] = value;
+    const CheckWrite check_write = [](const std::string& topic) {
+      return topic == "foreign" ? MakeError(v1::TOPIC_AUTHORIZATION_FAILED, "denied")
+                                : absl::OkStatus();
+    };
+    return ErrorCodeOf(
+        AlterGroupConfigs(harness.core.speculative(), request, harness.now, check_write).status());
+  };
+  EXPECT_EQ(set(kDeadLetterTopic, "own"), v1::NONE);
+  EXPECT_NE(set(kDeadLetterTopic, "own", kSettingsLevel), v1::NONE);
+  EXPECT_EQ(set(kDeadLetterTopic, "foreign"), v1::TOPIC_AUTHORIZATION_FAILED);
+  EXPECT_EQ(set(kDeadLetterTopic, "__consumer_offsets"), v1::INVALID_CONFIG);
+  for (const char* age : {"", "P", "PT", "P1H", "PT-1S", "PTNANS", "PT1S1H", "2h"})
+    EXPECT_EQ(set("share.auto.offset.reset", std::string("by_duration:") + age), v1::INVALID_CONFIG)
+        << age;
+  EXPECT_EQ(
+      ResolveShareGroupConfig({{"share.auto.offset.reset", "by_duration:P1DT2H3M4.5S"}}).start->age,
+      Duration::Milliseconds(93'784'500));
 }
 
 }  // namespace

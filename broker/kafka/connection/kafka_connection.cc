@@ -25,10 +25,12 @@ constexpr Duration kLongestThrottlePause = Duration::Seconds(1);
 constexpr Duration kShortestProduceTimeout = Duration::Seconds(10);
 constexpr Duration kRevocationCheckInterval = Duration::Seconds(1);
 
+bool FetchesRecords(ApiKey key) { return key == ApiKey::kFetch || key == ApiKey::kShareFetch; }
+
 // Returns true for the requests that can wait for minutes, because other clients decide when they
 // end.
 bool WaitsForOthers(ApiKey key) {
-  return key == ApiKey::kFetch || key == ApiKey::kJoinGroup || key == ApiKey::kSyncGroup;
+  return FetchesRecords(key) || key == ApiKey::kJoinGroup || key == ApiKey::kSyncGroup;
 }
 
 CloseReason ReasonOf(const absl::Status& why) {
@@ -90,7 +92,7 @@ void KafkaConnection::OnMessage(Buffer frame) {
   if (id && !has_fetched_ && *id != state_.access.client().client_id) {
     state_.access.SetClientId(ToValidUtf8(id->substr(0, kMaxClientIdBytes)));
   }
-  has_fetched_ = has_fetched_ || static_cast<ApiKey>(request.header.api_key) == ApiKey::kFetch;
+  has_fetched_ = has_fetched_ || FetchesRecords(static_cast<ApiKey>(request.header.api_key));
   if (!readable.ok()) return End(CloseReason::kInvalidRequest, readable);
   if (const absl::Status proved = ReadProof(); !proved.ok()) return End(ReasonOf(proved), proved);
   arrived_bytes_ += request.bytes;
@@ -169,6 +171,7 @@ void KafkaConnection::AbandonFirst() {
   running_bytes_ -= running_.front().exchange.request_bytes();
   running_.pop_front();
   state_.fetches.Cancel();
+  state_.share_session.reset();
   sends_responses_ = false;
 }
 

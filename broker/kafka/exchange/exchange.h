@@ -29,6 +29,8 @@
 
 namespace conclave::kafka {
 
+class ConnectionShareSession;
+
 // What the requests of one connection share.
 struct ConnectionState {
   ConnectionState(Environment& shared, RequestContext client)
@@ -38,6 +40,8 @@ struct ConnectionState {
   ConnectionAccess access;
   SaslState sasl;
   ConnectionFetches fetches;
+  // The first request of a share group creates this.
+  std::shared_ptr<ConnectionShareSession> share_session;
   FirstBatches first_batches;
   RefusedBatches refused_batches;
   UsedPartitions used_partitions;

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "absl/status/status.h"
+#include "broker/server/routing/routed_stream.h"
 #include "broker/server/routing/shard_stream.h"
 #include "broker/server/shares/share_credit.h"
 #include "common/base/executor/lifetime.h"

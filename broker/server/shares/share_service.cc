@@ -6,6 +6,7 @@
 #include "common/base/error/error.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
+#include "common/data/metadata/offsets_topic.h"
 #include "common/data/metadata/partition.h"
 #include "common/network/rpc/allow_all_guard.h"
 #include "common/network/rpc/produce_methods.h"
@@ -47,7 +48,7 @@ void ShareService::Accept(std::unique_ptr<ShareSession::Stream> stream) {
 ShareContext ShareContextOf(FetchService& fetches, ReplicaSet& replicas, PeerCaller& peers) {
   const auto at_coordinator = [&peers](auto method) {
     return [&peers, method](auto request, auto done) {
-      const auto coordinator = peers.CoordinatorOf(kOffsetsTopic, request.group());
+      const auto coordinator = peers.CoordinatorOf(kConsumerOffsetsTopic, request.group());
       peers.Call(coordinator, method, std::move(request), std::move(done));
     };
   };

@@ -6,6 +6,7 @@
 #include "common/data/record/batch_header.h"
 #include "conclave/v1/fetch.pb.h"
 #include "conclave/v1/produce.pb.h"
+#include "conclave/v1/share_session.pb.h"
 #include "conclave/v1/transaction.pb.h"
 
 namespace conclave::security {
@@ -65,6 +66,17 @@ void AddFetched(const v1::FetchResponse& response, std::span<const Buffer> paylo
   activity.Add(counts);
 }
 
+void AddDelivered(const v1::ShareSessionResponse& response, std::span<const Buffer> payloads,
+                  ClientActivity& activity) {
+  size_t index = 0;
+  for (const v1::ShareDelivery& delivery : response.deliveries()) {
+    const int64_t bytes = RecordBytes(delivery, payloads, index++);
+    if (bytes == 0) continue;
+    activity.AddTopic("", delivery.topic_id(), {.fetched = bytes});
+    activity.Add({.fetched_bytes = bytes});
+  }
+}
+
 bool StartsProducer(const Message& request) {
   const auto* init = MessageAs<v1::InitProducerIdRequest>(request);
   return init != nullptr ? !init->has_producer_id()
@@ -92,6 +104,10 @@ void ClientMeter::CountResponse(const Message& response, std::span<const Buffer>
     table_.Update(key_, clock_.Now(), [&](ClientActivity& activity) {
       AddFetched(*fetch, payloads, counts, activity);
     });
+  } else if (const auto* share = MessageAs<v1::ShareSessionResponse>(response);
+             share != nullptr && !share->deliveries().empty()) {
+    table_.Update(key_, clock_.Now(),
+                  [&](ClientActivity& activity) { AddDelivered(*share, payloads, activity); });
   }
 }
 
