@@ -11,12 +11,23 @@
 #include "common/network/rpc/client.h"
 #include "common/network/rpc/failover_caller.h"
 #include "common/network/rpc/group_methods.h"
+#include "common/network/rpc/share_methods.h"
 
 namespace conclave::client {
 namespace {
 
 // The member epoch of a commit that does not come from a member.
 constexpr int32_t kNoMember = -1;
+
+// The coordinator may not know a new topic yet. Its error is then retriable.
+template <class Response>
+absl::Status FirstRetriableError(const Response& response) {
+  for (const v1::OffsetCommitResult& result : response.offsets()) {
+    const absl::Status status = StatusFromError(result.error());
+    if (IsRetriable(status)) return status;
+  }
+  return absl::OkStatus();
+}
 
 }  // namespace
 
@@ -57,6 +68,17 @@ CoordinatorCaller& GroupAdmin::CallerOf(const std::string& group) {
   return *caller;
 }
 
+template <class Request, class Response>
+void GroupAdmin::CallCoordinator(const Method<Request, Response>& method, Request request,
+                                 Done<Response> done, absl::Status (*check)(const Response&)) {
+  const MonotonicTime deadline = executor_.clock().Now() + options_.timeout;
+  executor_.Post(lifetime_.Guard([this, method, request = std::move(request), deadline, check,
+                                  done = std::move(done)]() mutable {
+    CoordinatorCaller& caller = CallerOf(request.group());
+    caller.Call<Request, Response>(method, std::move(request), deadline, check, std::move(done));
+  }));
+}
+
 void GroupAdmin::Describe(std::string group, Done<v1::GroupDescription> done) {
   const MonotonicTime deadline = executor_.clock().Now() + options_.timeout;
   executor_.Post(
@@ -84,45 +106,35 @@ void GroupAdmin::SetOffsets(std::string group, std::vector<v1::OffsetCommit> off
   request.set_group(std::move(group));
   request.set_member_epoch(kNoMember);
   for (v1::OffsetCommit& offset : offsets) *request.add_offsets() = std::move(offset);
-  const MonotonicTime deadline = executor_.clock().Now() + options_.timeout;
-  executor_.Post(lifetime_.Guard(
-      [this, request = std::move(request), deadline, done = std::move(done)]() mutable {
-        CoordinatorCaller& caller = CallerOf(request.group());
-        caller.Call<v1::CommitOffsetsRequest, v1::CommitOffsetsResponse>(
-            group_methods::kCommitOffsets, std::move(request), deadline,
-            // The coordinator may not know a new topic yet. Its error is then retriable.
-            [](const v1::CommitOffsetsResponse& response) {
-              for (const v1::OffsetCommitResult& result : response.offsets()) {
-                const absl::Status status = StatusFromError(result.error());
-                if (IsRetriable(status)) return status;
-              }
-              return absl::OkStatus();
-            },
-            std::move(done));
-      }));
+  CallCoordinator(group_methods::kCommitOffsets, std::move(request), std::move(done),
+                  &FirstRetriableError<v1::CommitOffsetsResponse>);
 }
 
 void GroupAdmin::Delete(std::string group, Done<v1::DeleteGroupResponse> done) {
   v1::DeleteGroupRequest request;
   request.set_group(std::move(group));
-  const MonotonicTime deadline = executor_.clock().Now() + options_.timeout;
-  executor_.Post(lifetime_.Guard(
-      [this, request = std::move(request), deadline, done = std::move(done)]() mutable {
-        CoordinatorCaller& caller = CallerOf(request.group());
-        caller.Call<v1::DeleteGroupRequest, v1::DeleteGroupResponse>(
-            group_methods::kDeleteGroup, std::move(request), deadline, nullptr, std::move(done));
-      }));
+  CallCoordinator(group_methods::kDeleteGroup, std::move(request), std::move(done));
 }
 
 void GroupAdmin::DeleteOffsets(v1::DeleteOffsetsRequest request,
                                Done<v1::DeleteOffsetsResponse> done) {
-  const MonotonicTime deadline = executor_.clock().Now() + options_.timeout;
-  executor_.Post(lifetime_.Guard(
-      [this, request = std::move(request), deadline, done = std::move(done)]() mutable {
-        CoordinatorCaller& caller = CallerOf(request.group());
-        caller.Call<v1::DeleteOffsetsRequest, v1::DeleteOffsetsResponse>(
-            group_methods::kDeleteOffsets, std::move(request), deadline, nullptr, std::move(done));
-      }));
+  CallCoordinator(group_methods::kDeleteOffsets, std::move(request), std::move(done));
+}
+
+void GroupAdmin::DescribeShareOffsets(v1::DescribeShareOffsetsRequest request,
+                                      Done<v1::DescribeShareOffsetsResponse> done) {
+  CallCoordinator(share_methods::kDescribeShareOffsets, std::move(request), std::move(done));
+}
+
+void GroupAdmin::ResetShareOffsets(v1::ResetShareOffsetsRequest request,
+                                   Done<v1::ResetShareOffsetsResponse> done) {
+  CallCoordinator(share_methods::kResetShareOffsets, std::move(request), std::move(done),
+                  &FirstRetriableError<v1::ResetShareOffsetsResponse>);
+}
+
+void GroupAdmin::DeleteShareOffsets(v1::DeleteShareOffsetsRequest request,
+                                    Done<v1::DeleteShareOffsetsResponse> done) {
+  CallCoordinator(share_methods::kDeleteShareOffsets, std::move(request), std::move(done));
 }
 
 void GroupAdmin::List(v1::ListGroupsRequest request, Done<v1::ListGroupsResponse> done) {

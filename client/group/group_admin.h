@@ -17,11 +17,12 @@
 #include "common/network/transport/transport.h"
 #include "conclave/v1/admin.pb.h"
 #include "conclave/v1/group.pb.h"
+#include "conclave/v1/share.pb.h"
 
 namespace conclave::client {
 
-// Describes, lists and deletes consumer groups, and sets and deletes their committed offsets.
-// Requests for one group go to its coordinator.
+// Describes, lists and deletes consumer groups and share groups, and sets and deletes their
+// offsets. Requests for one group go to its coordinator.
 //
 // Methods may be called from any thread. `done` is called once, on the executor, unless the
 // executor stops before. Destroy the object on the executor, or after the executor has stopped. The
@@ -77,10 +78,22 @@ class GroupAdmin {
   // only if the cluster does not return its list of brokers.
   void ListAvailable(v1::ListGroupsRequest request, Done<AvailableGroups> done);
 
+  // These methods show, set and delete the progress of a share group; see share.proto. The two
+  // changes fail with NON_EMPTY_GROUP if the group has members. Check the error of each item, too.
+  void DescribeShareOffsets(v1::DescribeShareOffsetsRequest request,
+                            Done<v1::DescribeShareOffsetsResponse> done);
+  void ResetShareOffsets(v1::ResetShareOffsetsRequest request,
+                         Done<v1::ResetShareOffsetsResponse> done);
+  void DeleteShareOffsets(v1::DeleteShareOffsetsRequest request,
+                          Done<v1::DeleteShareOffsetsResponse> done);
+
  private:
   struct Listing;
 
   CoordinatorCaller& CallerOf(const std::string& group);
+  template <class Request, class Response>
+  void CallCoordinator(const Method<Request, Response>& method, Request request,
+                       Done<Response> done, absl::Status (*check)(const Response&) = nullptr);
   void StartListing(v1::ListGroupsRequest request, Duration retry_time, Done<AvailableGroups> done);
   void TryListing(std::shared_ptr<Listing> listing);
   void ListAt(std::shared_ptr<Listing> listing, const v1::DescribeClusterResponse& cluster);

@@ -11,3 +11,6 @@ target_link_libraries(worker Conclave::conclave)
 
 add_executable(upper upper.cc)
 target_link_libraries(upper Conclave::conclave)
+
+add_executable(jobs jobs.cc)
+target_link_libraries(jobs Conclave::conclave)

@@ -1,0 +1,105 @@
+#ifndef CONCLAVE_CLIENT_SHARE_SESSION_LEDGER_H_
+#define CONCLAVE_CLIENT_SHARE_SESSION_LEDGER_H_
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "client/share/job.h"
+
+namespace conclave::client {
+
+// The state of a member at one leader: its partitions, locks, acknowledgements and credit. It
+// outlasts broken streams, and has no I/O. Not thread-safe.
+//
+// Each job gets its own ShareAcknowledgements, so that one lost lock does not fail the others.
+class SessionLedger {
+ public:
+  using PartitionKey = std::pair<TopicId, PartitionIndex>;
+  // The values are the names of the topics.
+  using Partitions = std::map<PartitionKey, std::string>;
+
+  // The ledgers of a member append to these lists, and the member empties them.
+  struct Output {
+    std::vector<Job> jobs;
+    std::vector<std::pair<AcknowledgementDone, absl::Status>> results;
+    std::vector<std::pair<TopicPartition, absl::Status>> partition_errors;
+    int64_t last_job_id = 0;
+  };
+
+  // `output` must outlive the ledger.
+  SessionLedger(BrokerId leader, Output& output) : leader_(leader), output_(output) {}
+
+  // The member loses its locks in all other partitions.
+  void SetPartitions(const Partitions& partitions);
+  bool Reads(const PartitionKey& partition) const { return partitions_.contains(partition); }
+  bool Holds(JobId id) const { return locks_.contains(id); }
+  // Holds() must be true. Call this once for a job.
+  void Acknowledge(JobId id, JobOutcome outcome, MonotonicTime deadline, AcknowledgementDone done);
+
+  // Returns the next message, if one is needed. See JobQueue::CreditFor() for `credit`.
+  std::optional<v1::ShareSessionRequest> TakeRequest(std::optional<int32_t> credit,
+                                                     MonotonicTime now);
+  void Apply(v1::ShareSessionResponse response, MonotonicTime now);
+  // Lets the next message name the held records, and repeat the unanswered acknowledgements.
+  void StreamEnded();
+  // Renews locks, and fails overdue acknowledgements. Call it often while needs_ticks() is true.
+  void Tick(MonotonicTime now);
+
+  bool needs_ticks() const { return !locks_.empty() || !add_at_.empty(); }
+  bool is_unused() const { return partitions_.empty() && locks_.empty(); }
+  // Returns true if neither records nor results can arrive.
+  bool IsQuiet() const;
+
+  // Returns the result for a job whose lock does not exist any more.
+  static absl::Status LockLost();
+
+ private:
+  using RecordKey = std::pair<PartitionKey, int64_t>;
+  struct Lock {
+    RecordKey record;
+    int32_t delivery_count = 0;
+    MonotonicTime renew_at;
+    // The other members describe the acknowledgement, if the application has made one.
+    std::optional<JobOutcome> outcome = {};
+    AcknowledgementDone done = {};
+    MonotonicTime deadline = {};
+    bool is_sent = false;
+    // The leader may have executed the acknowledgement on an earlier stream.
+    bool is_repeated = false;
+  };
+
+  void AddPartitions(v1::ShareSessionRequest& request, MonotonicTime now);
+  void AddAcknowledgement(JobId id, v1::ShareSessionRequest& request);
+  void ApplyDelivery(v1::ShareDelivery& delivery, MonotonicTime now);
+  void ApplyResult(const v1::ShareAcknowledgementResult& result, MonotonicTime now);
+  std::vector<JobId> HeldIn(const PartitionKey& partition) const;
+  bool IsCurrent(JobId id) const;
+  // Forgets a lock. An acknowledgement that is under way still waits for its result.
+  void Lose(JobId id);
+  void Complete(JobId id, absl::Status status);
+
+  const BrokerId leader_;
+  Output& output_;
+  Partitions partitions_;
+  // The partitions that the stream does not have yet, and the time at which to add each.
+  std::map<PartitionKey, MonotonicTime> add_at_;
+  std::set<PartitionKey> removed_;
+  std::map<JobId, Lock> locks_;
+  // The latest delivery of each record, unless its lock is lost.
+  std::map<RecordKey, JobId> current_;
+  // The jobs whose acknowledgement or renewal belongs into the next message.
+  std::set<JobId> unsent_;
+  Duration renewal_interval_;
+  int32_t credit_ = 0;
+  bool is_ending_credit_ = false;
+};
+
+}  // namespace conclave::client
+
+#endif  // CONCLAVE_CLIENT_SHARE_SESSION_LEDGER_H_
