@@ -23,7 +23,7 @@ constexpr int kHandled[] = {SIGINT, SIGTERM};
 // example, signals the command and then its process group.
 constexpr int64_t kSameCauseMs = 500;
 
-volatile std::sig_atomic_t g_received = 0;
+std::atomic<int> g_received = 0;
 // When the first signal arrived, in milliseconds of the monotonic clock.
 std::atomic<int64_t> g_received_at_ms = 0;
 static_assert(std::atomic<int64_t>::is_always_lock_free, "a signal handler uses it");

@@ -10,7 +10,7 @@ namespace conclave::tools {
 // ends the process at once. Works for process 1 of a container, too, where the kernel ignores
 // signals that nobody handles.
 //
-// Only one object may exist at a time. Use it from one thread.
+// Only one object may exist at a time. Only received() is thread-safe.
 class StopSignal {
  public:
   StopSignal();

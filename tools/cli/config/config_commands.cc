@@ -11,6 +11,7 @@
 #include "common/base/error/status_macros.h"
 #include "common/data/config/cluster_settings.h"
 #include "common/data/config/group_config.h"
+#include "common/data/config/topic_config.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/base/option_checks.h"
 #include "tools/cli/config/commands.h"
@@ -18,6 +19,7 @@
 #include "tools/cli/config/setting_report.h"
 #include "tools/cli/session/admin_session.h"
 #include "tools/cli/topic/topic_settings.h"
+#include "tools/inspect/described_settings.h"
 
 namespace conclave::tools {
 namespace {
@@ -117,6 +119,27 @@ int ReportRefusal(AdminSession& session, v1::AlterConfigsRequest request,
   return Report(error);
 }
 
+// The cluster accepts any topic for dead letters, because the topic may be created later.
+void WarnAboutDeadLetterTopic(AdminSession& session, const v1::AlterConfigsRequest& change) {
+  const auto setting = change.set().find(kDeadLetterTopic);
+  if (setting == change.set().end() || setting->second.empty()) return;
+  v1::DescribeTopicsRequest request;
+  request.add_names(setting->second);
+  const auto described = session.Call(&AdminClient::DescribeTopics, std::move(request));
+  // The warning is only a hint, and the user may lack the permissions for it.
+  if (!described.ok() || described->topics().empty()) return;
+  const v1::TopicDescription& topic = described->topics(0);
+  const bool is_missing = topic.error().code() == v1::UNKNOWN_TOPIC_OR_PARTITION;
+  if (!is_missing && SettingOf(topic, kDeadLettersEnable) != "false") return;
+  const std::string name = Printable(setting->second);
+  std::cerr << "conclave: warning: topic " << name
+            << (is_missing ? " does not exist" : " does not accept dead letters")
+            << ", so failed records will wait. Run: conclave topic "
+            << (is_missing ? "create " : "alter ") << name
+            << (is_missing ? " --config " : " --set ") << kDeadLettersEnable << "=true"
+            << std::endl;
+}
+
 int Alter(AdminSession& session, const Globals& globals, const ConfigArguments& arguments) {
   const v1::AlterConfigsRequest request = RequestOf(globals, arguments);
   const auto altered = session.Call(
@@ -124,6 +147,7 @@ int Alter(AdminSession& session, const Globals& globals, const ConfigArguments& 
       request);
   if (!altered.ok()) return ReportRefusal(session, request, altered.status());
   PrintDeletions(*altered);
+  WarnAboutDeadLetterTopic(session, request);
   for (const std::string& warning : SettingWarnings(arguments.values, ""))
     std::cerr << "conclave: " << warning << std::endl;
   std::vector<std::string> keys = arguments.keys;
@@ -160,8 +184,7 @@ void AddConfigCommands(Command& app, const Globals& globals, Run& run) {
                          ->AddOption("--broker", arguments->broker,
                                      "Id of one broker, instead of the whole cluster")
                          ->Check(Range(0, INT32_MAX));
-    command
-        ->AddOption("--group", arguments->group, "Name of a consumer group, instead of the cluster")
+    command->AddOption("--group", arguments->group, "Name of a group, instead of the cluster")
         ->Check(GroupName())
         ->Suggest(Suggestion::kGroups)
         ->Excludes(broker);

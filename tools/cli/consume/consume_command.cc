@@ -13,6 +13,7 @@
 #include "tools/cli/consume/consume_group.h"
 #include "tools/cli/consume/consume_partitions.h"
 #include "tools/cli/consume/rack_check.h"
+#include "tools/cli/queue/consume_jobs.h"
 #include "tools/cli/schemas/registry_options.h"
 
 namespace conclave::tools {
@@ -21,6 +22,7 @@ namespace {
 // The values of the options that need more work before they are arguments of the command.
 struct Given {
   ConsumeArguments arguments;
+  JobArguments jobs;
   std::string pattern;
   bool follow = false;
   std::optional<std::string> key;
@@ -79,7 +81,7 @@ std::optional<RecordTemplate> TemplateOf(const Given& given) {
   if (given.format == "lines") {
     return *RecordTemplate::Parse(several ? "{topic}\\t{value}\\n" : "{value}\\n");
   }
-  if (several) {
+  if (several && given.jobs.program.empty()) {
     throw WrongUsage(
         "--format value does not show which topic a value is from; use another format or "
         "--template");
@@ -87,7 +89,24 @@ std::optional<RecordTemplate> TemplateOf(const Given& given) {
   return *RecordTemplate::Parse("{value}");
 }
 
+void CheckShareGroup(const Given& given) {
+  const ConsumeArguments& arguments = given.arguments;
+  if (given.key || !given.contains.empty() || !given.headers.empty() || !given.fields.empty())
+    throw WrongUsage("--share-group cannot filter records, because no worker would get the others");
+  if (arguments.from_beginning || arguments.uncommitted) {
+    throw WrongUsage(
+        "a new share group starts at the earliest record, and reads uncommitted records; "
+        "its settings share.auto.offset.reset and share.isolation.level change that");
+  }
+  if (!arguments.group.empty() || !given.pattern.empty() || arguments.exit_at_end ||
+      !arguments.rack.empty())
+    throw WrongUsage("--share-group excludes --group, --pattern, --exit-at-end and --rack");
+  if (!given.jobs.program.empty() && !given.registry.url.empty())
+    throw WrongUsage("--exec excludes --schema-registry");
+}
+
 void Complete(Given& given) {
+  if (!given.jobs.group.empty()) CheckShareGroup(given);
   CheckTopics(given);
   CheckEnd(given);
   ConsumeArguments& arguments = given.arguments;
@@ -239,6 +258,48 @@ void AddGroupOptions(Command& consume, ConsumeArguments& arguments,
       ->Needs(group);
 }
 
+void AddShareOptions(Command& consume, JobArguments& jobs, const std::vector<Option*>& excluded) {
+  Option* group = consume
+                      .AddOption("--share-group", jobs.group,
+                                 "Read the topics as a queue, as a worker of this share group. "
+                                 "Each record goes to one "
+                                 "worker, and is accepted after it is written. A new group starts "
+                                 "at the earliest record")
+                      ->Check(GroupName())
+                      ->Suggest(Suggestion::kGroups);
+  for (const Option* option : excluded) group->Excludes(option);
+  Option* program =
+      consume
+          .AddOption("--exec", jobs.program,
+                     "Run this shell command for each record, instead of printing it. The exit "
+                     "code 0 accepts the "
+                     "record, 65 rejects it, and others release it for a retry. See below")
+          ->Check(NotEmpty())
+          ->ValueName("COMMAND")
+          ->Needs(group);
+  consume
+      .AddOption("--concurrency", jobs.concurrency, "Number of commands that run at the same time")
+      ->Check(Range(1, 1000))
+      ->Needs(program)
+      ->ShowDefault();
+  consume
+      .AddOption(
+          "--prefetch", jobs.prefetch,
+          "Number of records that the worker asks for in advance, which speeds up short jobs")
+      ->Check(Range(0, 10'000))
+      ->Needs(group)
+      ->ShowDefault();
+}
+
+JobArguments JobArgumentsOf(const Given& given) {
+  JobArguments jobs = given.jobs;
+  jobs.topics = given.arguments.topics;
+  jobs.count = given.arguments.count;
+  jobs.text = given.arguments.text;
+  jobs.decoder = given.arguments.decoder;
+  return jobs;
+}
+
 // Returns the option --format.
 Option* AddFormatOptions(Command& consume, Given& given) {
   Option* format =
@@ -265,6 +326,14 @@ constexpr char kFooter[] =
     "{timestamp} (milliseconds since 1970), {key}, {value}, {headers} and {header:NAME}. A record "
     "without a key, value or header prints nothing there. \\n is a newline, \\t a tab, \\0 a zero "
     "byte, \\\\ a backslash and \\{ a brace. No newline is added.\n"
+    "COMMAND gets the value on stdin, or the record as --format or --template say. Its environment "
+    "has "
+    "CONCLAVE_JOB_TOPIC, _PARTITION, _OFFSET, _TIMESTAMP, _DELIVERY_COUNT, _GROUP and _KEY (empty "
+    "if the key has a zero "
+    "byte or exceeds 32 KiB). If it cannot start (exit code 126 or 127), the worker ends and the "
+    "job keeps its attempts. After ten "
+    "failures in a row, the worker pauses for a second after each further one. SIGTERM lets "
+    "running commands finish.\n"
     "The command ends after --count records, at the end of the topics with --exit-at-end, --tail "
     "or --until, when the reader of its output is gone, or when it is stopped. --timeout limits "
     "each request, such as the search for a "
@@ -284,9 +353,11 @@ void AddConsumeCommand(Command& app, const Globals& globals, Run& run) {
   const std::vector<Option*> range = AddRangeOptions(*consume, *given);
   AddFilterOptions(*consume, *given);
   AddGroupOptions(*consume, given->arguments, range);
+  AddShareOptions(*consume, given->jobs, range);
   Option* format = AddFormatOptions(*consume, *given);
   AddRegistryOptions(*consume, given->registry);
   consume->OnParsed([&globals, &run, given, format] {
+    if (format->count() == 0 && !given->jobs.program.empty()) given->format = "value";
     if (format->count() == 0 && globals.json()) given->format = "json";
     Complete(*given);
     run = [&globals, given] {
@@ -294,6 +365,7 @@ void AddConsumeCommand(Command& app, const Globals& globals, Run& run) {
       auto decoder = NewRecordDecoder(given->registry);
       if (!decoder.ok()) return Report(decoder.status());
       arguments.decoder = *std::move(decoder);
+      if (!given->jobs.group.empty()) return ConsumeJobs(globals, JobArgumentsOf(*given));
       if (!arguments.rack.empty()) WarnIfRackIsUnknown(globals, arguments.rack);
       return arguments.group.empty() ? ConsumePartitions(globals, arguments)
                                      : ConsumeAsMember(globals, arguments);

@@ -11,11 +11,13 @@
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 #include "conclave/v1/group.pb.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/base/json.h"
 #include "tools/cli/base/option_checks.h"
 #include "tools/cli/session/admin_session.h"
+#include "tools/inspect/share_progress.h"
 
 namespace conclave::tools {
 namespace {
@@ -72,6 +74,33 @@ void PrintDeletedOffsets(const Globals& globals, const DeleteOffsetsArguments& a
   PrintTable({"TOPIC", "PARTITION", "DELETED OFFSET"}, rows);
 }
 
+// Returns the start offsets that the group had.
+absl::StatusOr<Offsets> DeleteShareProgress(AdminSession& session,
+                                            const DeleteOffsetsArguments& arguments) {
+  if (!arguments.partitions.empty())
+    return MakeError(
+        v1::INVALID_REQUEST,
+        "a share group can delete its progress only in whole topics; leave out --partition");
+  ASSIGN_OR_RETURN(const auto progress, session.DescribeShareOffsets(arguments.group));
+  v1::GroupDescription group;
+  for (const v1::SharePartitionDescription& each : progress.partitions()) {
+    if (!each.has_start_offset()) continue;
+    v1::CommittedOffset& offset = *group.add_offsets();
+    offset.set_topic(each.topic());
+    offset.set_partition(each.partition());
+    offset.set_offset(each.start_offset());
+  }
+  ASSIGN_OR_RETURN(const Offsets before, Select(group, arguments));
+  v1::DeleteShareOffsetsRequest request;
+  request.set_group(arguments.group);
+  for (const auto& topic : std::set(arguments.topics.begin(), arguments.topics.end()))
+    request.add_topics(topic);
+  ASSIGN_OR_RETURN(const auto response,
+                   session.Call(&client::GroupAdmin::DeleteShareOffsets, request));
+  RETURN_IF_ERROR(FirstErrorOf(response.topics()));
+  return before;
+}
+
 int DeleteOffsets(const Globals& globals, const DeleteOffsetsArguments& arguments) {
   v1::DeleteOffsetsRequest request;
   request.set_group(arguments.group);
@@ -83,6 +112,12 @@ int DeleteOffsets(const Globals& globals, const DeleteOffsetsArguments& argument
   return WithSession(globals, [&](AdminSession& session) -> int {
     const auto group = session.DescribeGroup(arguments.group);
     if (!group.ok()) return Report(group.status());
+    if (group->type() == kShareGroupType) {
+      const auto starts = DeleteShareProgress(session, arguments);
+      if (!starts.ok()) return Report(starts.status());
+      PrintDeletedOffsets(globals, arguments, *starts);
+      return kDone;
+    }
     const auto before = Select(*group, arguments);
     if (!before.ok()) return Report(before.status());
     const auto deleted = session.DeleteOffsets(std::move(request));
@@ -99,12 +134,13 @@ int DeleteOffsets(const Globals& globals, const DeleteOffsetsArguments& argument
 
 void AddDeleteOffsets(Command& offsets, const Globals& globals, Run& run) {
   auto arguments = std::make_shared<DeleteOffsetsArguments>();
-  Command* command = offsets.AddCommand(
-      "delete", "Delete the committed offsets of a consumer group for topics that no member reads");
+  Command* command =
+      offsets.AddCommand("delete", "Delete the offsets of a group for topics that no member reads");
   command->Footer(
       "The members may go on reading other topics. If the group reads such a topic again, its "
       "reset\npolicy decides where it starts. 'conclave offsets set' restores the printed "
-      "offsets.");
+      "offsets.\nA share group must have no members, and also forgets which later records it has "
+      "finished.");
   command->AddOption("group", arguments->group, "Name of the group")
       ->Required()
       ->Check(GroupName())

@@ -19,8 +19,11 @@
 #include "tools/cli/group/commands.h"
 #include "tools/cli/group/delete_offsets_command.h"
 #include "tools/cli/group/set_offsets_command.h"
+#include "tools/cli/group/share_report.h"
+#include "tools/cli/queue/redrive_command.h"
 #include "tools/cli/session/admin_session.h"
 #include "tools/inspect/group_progress.h"
+#include "tools/inspect/share_progress.h"
 
 namespace conclave::tools {
 namespace {
@@ -83,7 +86,7 @@ void PrintProgress(const GroupProgress& group) {
   PrintTable({"TOPIC", "PARTITION", "COMMITTED", "LOG START", "HIGH WATERMARK", "LAG"}, rows);
 }
 
-Json ToJson(const v1::GroupDescription& group, const GroupProgress& progress) {
+Json ToJson(const v1::GroupDescription& group) {
   Json members = Json::Array();
   for (const v1::MemberDescription& member : group.members()) {
     Json partitions = Json::Array();
@@ -105,8 +108,6 @@ Json ToJson(const v1::GroupDescription& group, const GroupProgress& progress) {
           {"epoch", group.epoch()},
           {"coordinator", group.coordinator()},
           {"members", members},
-          {"lag", ToJson(progress.lag())},
-          {"offsets", ToJson(progress)},
           {"type", group.type()},
           {"protocol_type", group.protocol_type()},
           {"protocol", group.protocol()}};
@@ -128,7 +129,7 @@ std::string Joined(const google::protobuf::RepeatedPtrField<v1::GroupTopicPartit
 template <class Group>
 std::string TypeText(const Group& group) {
   if (group.type().empty()) return "-";
-  if (group.protocol_type() == "consumer") return group.type();
+  if (group.protocol_type() == "consumer" || group.type() == kShareGroupType) return group.type();
   return absl::StrCat(group.type(), " (", Printable(group.protocol_type()), ")");
 }
 
@@ -170,6 +171,29 @@ void PrintGroup(const v1::GroupDescription& group, const GroupProgress& progress
   PrintProgress(progress);
 }
 
+void PrintShareGroup(const v1::GroupDescription& group, const ShareProgress& progress) {
+  std::cout << "share group " << Printable(group.group()) << ": " << group.state()
+            << ", coordinated by broker " << group.coordinator() << ", lag "
+            << ShareLagText(progress) << (progress.is_partial() ? " (" + progress.Note() + ")" : "")
+            << "\n\n";
+  std::vector<std::vector<std::string>> rows;
+  for (const v1::MemberDescription& member : group.members())
+    rows.push_back({member.member_id(), member.client_id(), member.client_host(),
+                    Joined(member.assignment())});
+  PrintTable({"MEMBER", "CLIENT", "HOST", "PARTITIONS"}, rows);
+  std::cout << '\n';
+  PrintShareProgress(progress);
+}
+
+// After an error, reports it, sets `exit_code`, and returns no partitions.
+ShareProgress FindShareProgress(AdminSession& session, const std::string& group, int& exit_code) {
+  const auto response = session.DescribeShareOffsets(group);
+  // The group may have been deleted since it was listed.
+  if (!response.ok() && ErrorCodeOf(response.status()) != v1::GROUP_ID_NOT_FOUND)
+    exit_code = Report(response.status());
+  return ShareProgress(response.value_or(v1::DescribeShareOffsetsResponse()));
+}
+
 // Describes the groups. Reports the errors of the others, and sets `exit_code` to the last one.
 Groups FindGroups(AdminSession& session, const std::vector<std::string>& names, int& exit_code) {
   Groups groups;
@@ -208,25 +232,34 @@ absl::StatusOr<Groups> FindAllGroups(AdminSession& session, int& exit_code) {
   return groups;
 }
 
-void PrintGroups(const Globals& globals, const Groups& groups,
-                 const std::vector<GroupProgress>& progresses) {
+void PrintGroups(AdminSession& session, const Globals& globals, const Groups& groups,
+                 const std::vector<GroupProgress>& progresses, int& exit_code) {
   Json json = Json::Array();
   for (size_t i = 0; i < groups.size(); ++i) {
-    if (globals.json()) {
-      json.Add(ToJson(groups[i], progresses[i]));
+    Json object = ToJson(groups[i]);
+    if (i > 0 && !globals.json()) std::cout << '\n';
+    if (groups[i].type() == kShareGroupType) {
+      const ShareProgress progress = FindShareProgress(session, groups[i].group(), exit_code);
+      globals.json() ? AddShareProgress(progress, object) : PrintShareGroup(groups[i], progress);
+    } else if (globals.json()) {
+      object.Set("lag", ToJson(progresses[i].lag()));
+      object.Set("offsets", ToJson(progresses[i]));
     } else {
-      if (i > 0) std::cout << '\n';
       PrintGroup(groups[i], progresses[i]);
     }
+    json.Add(object);
   }
   if (globals.json()) PrintJson({{"groups", json}});
 }
 
 // Explains why a group may have no offsets. It prints nothing if the request fails, because the
 // note is only a hint.
-void PrintNoteOnHiddenOffsets(AdminSession& session, const std::vector<GroupProgress>& progresses) {
-  const auto has_offsets = [](const GroupProgress& progress) { return progress.committed() > 0; };
-  if (std::ranges::all_of(progresses, has_offsets)) return;
+void PrintNoteOnHiddenOffsets(AdminSession& session, const Groups& groups,
+                              const std::vector<GroupProgress>& progresses) {
+  bool lacks_offsets = false;
+  for (size_t i = 0; i < groups.size(); ++i)
+    lacks_offsets |= groups[i].type() != kShareGroupType && progresses[i].committed() == 0;
+  if (!lacks_offsets) return;
   const auto deleted =
       session.Call(&client::AdminClient::ListDeletedTopics, v1::ListDeletedTopicsRequest());
   if (!deleted.ok() || deleted->topics().empty()) return;
@@ -248,13 +281,43 @@ int DescribeGroups(const Globals& globals, const std::vector<std::string>& names
       progresses[i].AddAssigned((*groups)[i]);
     }
     AddLogBounds(session, progresses);
-    PrintGroups(globals, *groups, progresses);
-    if (!globals.json()) PrintNoteOnHiddenOffsets(session, progresses);
+    PrintGroups(session, globals, *groups, progresses, exit_code);
+    if (!globals.json()) PrintNoteOnHiddenOffsets(session, *groups, progresses);
     if (names.empty() && groups->empty() && exit_code == kDone && !globals.json()) {
       std::cout << "there are no consumer groups" << std::endl;
     }
     return exit_code;
   });
+}
+
+// The columns of 'group list' that depend on the type of the group.
+struct ListedProgress {
+  explicit ListedProgress(const GroupProgress& progress)
+      : partitions(progress.committed()),
+        lag(progress.lag()),
+        lag_text(progress.LagText()),
+        note(progress.Note()) {}
+  explicit ListedProgress(const ShareProgress& progress)
+      : partitions(std::ssize(progress.partitions())),
+        lag(progress.lag()),
+        lag_text(ShareLagText(progress)),
+        note(ShareListNote(progress)),
+        queue(ShareNumbersToJson(progress.sum())) {}
+
+  int64_t partitions;
+  std::optional<int64_t> lag;
+  std::string lag_text;
+  std::string note;
+  std::optional<Json> queue;
+};
+
+Json ToJson(const v1::GroupListing& group, const ListedProgress& progress) {
+  Json json = {{"group", group.group()},      {"state", group.state()},
+               {"type", group.type()},        {"protocol_type", group.protocol_type()},
+               {"members", group.members()},  {"committed_partitions", progress.partitions},
+               {"lag", ToJson(progress.lag)}, {"note", progress.note}};
+  if (progress.queue) json.Set("queue", *progress.queue);
+  return json;
 }
 
 int ListGroups(const Globals& globals) {
@@ -268,22 +331,19 @@ int ListGroups(const Globals& globals) {
       progresses[i].AddCommitted(listed->response.groups(static_cast<int>(i)).offsets());
     }
     AddLogBounds(session, progresses);
+    int exit_code = kDone;
     Json groups = Json::Array();
     std::vector<std::vector<std::string>> rows;
     for (size_t i = 0; i < progresses.size(); ++i) {
       const v1::GroupListing& group = listed->response.groups(static_cast<int>(i));
-      const GroupProgress& progress = progresses[i];
-      groups.Add({{"group", group.group()},
-                  {"state", group.state()},
-                  {"type", group.type()},
-                  {"protocol_type", group.protocol_type()},
-                  {"members", group.members()},
-                  {"committed_partitions", progress.committed()},
-                  {"lag", ToJson(progress.lag())},
-                  {"note", progress.Note()}});
+      const ListedProgress progress =
+          group.type() == kShareGroupType
+              ? ListedProgress(FindShareProgress(session, group.group(), exit_code))
+              : ListedProgress(progresses[i]);
+      groups.Add(ToJson(group, progress));
       rows.push_back({group.group(), group.state(), std::to_string(group.members()),
-                      std::to_string(progress.committed()), progress.LagText(), TypeText(group),
-                      progress.Note()});
+                      std::to_string(progress.partitions), progress.lag_text, TypeText(group),
+                      progress.note});
     }
     if (globals.json()) {
       Json missing = Json::Array();
@@ -292,7 +352,7 @@ int ListGroups(const Globals& globals) {
     } else {
       PrintTable({"GROUP", "STATE", "MEMBERS", "PARTITIONS", "LAG", "TYPE", "NOTE"}, rows);
     }
-    return ReportMissingBrokers(*listed);
+    return std::max(exit_code, ReportMissingBrokers(*listed));
   });
 }
 
@@ -316,10 +376,22 @@ int DeleteGroups(const Globals& globals, const std::vector<std::string>& names) 
   });
 }
 
+int GetShareOffsets(AdminSession& session, const Globals& globals, const std::string& name) {
+  const auto response = session.DescribeShareOffsets(name);
+  if (!response.ok()) return Report(response.status());
+  const ShareProgress progress(*response);
+  Json json = Json::Object();
+  json.Set("group", name);
+  AddShareProgress(progress, json);
+  globals.json() ? PrintJson(json) : PrintShareProgress(progress);
+  return kDone;
+}
+
 int GetOffsets(const Globals& globals, const std::string& name) {
   return WithSession(globals, [&](AdminSession& session) -> int {
     const auto group = session.DescribeGroup(name);
     if (!group.ok()) return Report(group.status());
+    if (group->type() == kShareGroupType) return GetShareOffsets(session, globals, name);
     std::vector<GroupProgress> progress(1);
     progress.front().AddCommitted(group->offsets());
     AddLogBounds(session, progress);
@@ -335,23 +407,22 @@ int GetOffsets(const Globals& globals, const std::string& name) {
 }  // namespace
 
 void AddGroupCommands(Command& app, const Globals& globals, Run& run) {
-  Command* group = app.AddGroup("group", "List, describe and delete consumer groups");
-  Command* list =
-      group->AddCommand("list", "List all consumer groups with their state, members and lag");
+  Command* group =
+      app.AddGroup("group", "List, describe and delete consumer groups and share groups");
+  Command* list = group->AddCommand("list", "List all groups with their state, members and lag");
   list->Footer(
       "PARTITIONS: the number of partitions for which the group has committed an offset.\n"
       "LAG: the number of records after the committed offsets. '>=' means that the lag of some\n"
       "partitions is unknown, and '<=' that compaction may have removed some records; see NOTE.\n"
       "TYPE: 'consumer' if the broker assigns the partitions, 'classic' if a member does, and '-' "
       "if\n"
-      "the group never had a member.");
+      "the group never had a member. 'share' is a queue; its LAG counts the unfinished records.");
   list->OnParsed([&globals, &run] { run = [&globals] { return ListGroups(globals); }; });
 
   auto names = std::make_shared<std::vector<std::string>>();
   auto all = std::make_shared<bool>(false);
   Command* describe = group->AddCommand(
-      "describe",
-      "Show the members of consumer groups, their partitions, and the lag of the groups");
+      "describe", "Show the members of groups, their partitions, and the lag of the groups");
   Option* given = describe->AddOption("groups", *names, "Names of the groups")
                       ->Check(Utf8Text())
                       ->Suggest(Suggestion::kGroups);
@@ -363,7 +434,7 @@ void AddGroupCommands(Command& app, const Globals& globals, Run& run) {
 
   auto deleted = std::make_shared<std::vector<std::string>>();
   Command* remove = group->AddCommand(
-      "delete", "Delete consumer groups that have no members, and their committed offsets");
+      "delete", "Delete groups that have no members, and their committed offsets");
   remove->AddOption("groups", *deleted, "Names of the groups")
       ->Required()
       ->Check(Utf8Text())
@@ -371,12 +442,11 @@ void AddGroupCommands(Command& app, const Globals& globals, Run& run) {
   remove->OnParsed([&globals, &run, deleted] {
     run = [&globals, deleted] { return DeleteGroups(globals, *deleted); };
   });
+  AddRedriveCommand(*group, globals, run);
 
   auto name = std::make_shared<std::string>();
-  Command* offsets =
-      app.AddGroup("offsets", "Show, set or delete the committed offsets of consumer groups");
-  Command* get =
-      offsets->AddCommand("get", "Show the committed offsets and the lag of a consumer group");
+  Command* offsets = app.AddGroup("offsets", "Show, set or delete the offsets of groups");
+  Command* get = offsets->AddCommand("get", "Show the offsets and the lag of a group");
   get->AddOption("group", *name, "Name of the group")
       ->Required()
       ->Check(Utf8Text())

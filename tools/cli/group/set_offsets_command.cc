@@ -15,6 +15,7 @@
 #include "tools/cli/session/admin_session.h"
 #include "tools/cli/session/data_session.h"
 #include "tools/cli/session/topic_error.h"
+#include "tools/inspect/share_progress.h"
 
 namespace conclave::tools {
 namespace {
@@ -34,6 +35,7 @@ struct SetOffsetsArguments {
   int64_t timestamp = -1;
   bool dry_run = false;
   bool no_skip = false;
+  bool is_share = false;
 };
 
 ValueCheck Position() {
@@ -96,16 +98,28 @@ absl::StatusOr<OffsetList> FindTargets(DataSession& session, const SetOffsetsArg
 
 struct GroupNow {
   int members = 0;
+  bool is_share = false;
+  // For a share group, these are its start offsets.
   OffsetList committed;
 };
 
 // Returns an empty result if the group does not exist.
 absl::StatusOr<GroupNow> FindGroup(AdminSession& session, const SetOffsetsArguments& arguments) {
   GroupNow now;
+  now.is_share = arguments.is_share;
   const auto group = session.DescribeGroup(arguments.group);
   if (ErrorCodeOf(group.status()) == v1::GROUP_ID_NOT_FOUND) return now;
   if (!group.ok()) return group.status();
   now.members = group->members_size();
+  if (now.is_share || group->type() == kShareGroupType) {
+    now.is_share = true;
+    ASSIGN_OR_RETURN(const auto progress, session.DescribeShareOffsets(arguments.group));
+    for (const v1::SharePartitionDescription& each : progress.partitions()) {
+      if (each.topic() == arguments.topic && each.has_start_offset())
+        now.committed[PartitionIndex(each.partition())] = Offset(each.start_offset());
+    }
+    return now;
+  }
   for (const v1::CommittedOffset& offset : group->offsets()) {
     if (offset.topic() != arguments.topic || !offset.has_offset()) continue;
     now.committed[PartitionIndex(offset.partition())] = Offset(offset.offset());
@@ -123,7 +137,7 @@ void KeepLowerOffsets(const GroupNow& group, const OffsetList& log_starts, Offse
 }
 
 absl::Status Commit(AdminSession& session, const SetOffsetsArguments& arguments,
-                    const OffsetList& targets) {
+                    const GroupNow& group, const OffsetList& targets) {
   std::vector<v1::OffsetCommit> offsets;
   for (const auto& [partition, target] : targets) {
     v1::OffsetCommit& offset = offsets.emplace_back();
@@ -132,11 +146,16 @@ absl::Status Commit(AdminSession& session, const SetOffsetsArguments& arguments,
     offset.set_offset(target.value());
     offset.set_leader_epoch(-1);
   }
-  ASSIGN_OR_RETURN(const auto response, session.SetOffsets(arguments.group, std::move(offsets)));
-  for (const v1::OffsetCommitResult& result : response.offsets()) {
-    if (result.error().code() != v1::NONE) return StatusFromError(result.error());
+  if (group.is_share) {
+    v1::ResetShareOffsetsRequest request;
+    request.set_group(arguments.group);
+    request.mutable_offsets()->Add(offsets.begin(), offsets.end());
+    ASSIGN_OR_RETURN(const auto reset,
+                     session.Call(&client::GroupAdmin::ResetShareOffsets, request));
+    return FirstErrorOf(reset.offsets());
   }
-  return absl::OkStatus();
+  ASSIGN_OR_RETURN(const auto response, session.SetOffsets(arguments.group, std::move(offsets)));
+  return FirstErrorOf(response.offsets());
 }
 
 void PrintNewOffsets(const Globals& globals, const SetOffsetsArguments& arguments,
@@ -158,7 +177,8 @@ void PrintNewOffsets(const Globals& globals, const SetOffsetsArguments& argument
   std::string undo_text;
   for (const std::string& command :
        UndoCommands(arguments.group, arguments.topic, group.committed, targets)) {
-    if (arguments.dry_run) break;
+    // No command restores the states of single records.
+    if (arguments.dry_run || group.is_share) break;
     undo.Add(command);
     absl::StrAppend(&undo_text, "  ", command, "\n");
   }
@@ -168,7 +188,8 @@ void PrintNewOffsets(const Globals& globals, const SetOffsetsArguments& argument
                       {"offsets", offsets},
                       {"undo", undo}});
   }
-  PrintTable({"TOPIC", "PARTITION", "BEFORE", arguments.dry_run ? "WOULD BE" : "COMMITTED"}, rows);
+  const char* heading = group.is_share ? "START" : "COMMITTED";
+  PrintTable({"TOPIC", "PARTITION", "BEFORE", arguments.dry_run ? "WOULD BE" : heading}, rows);
   if (!undo_text.empty()) std::cerr << "To take this back, run:\n" << undo_text << std::flush;
 }
 
@@ -185,7 +206,7 @@ int SetOffsets(const Globals& globals, const SetOffsetsArguments& arguments) {
     if (!before.ok()) return Report(before.status());
     if (arguments.no_skip) KeepLowerOffsets(*before, log_starts, *targets);
     if (!arguments.dry_run) {
-      const absl::Status committed = Commit(session, arguments, *targets);
+      const absl::Status committed = Commit(session, arguments, *before, *targets);
       if (!committed.ok()) return Report(committed);
     }
     PrintNewOffsets(globals, arguments, *before, *targets);
@@ -204,7 +225,7 @@ int SetOffsets(const Globals& globals, const SetOffsetsArguments& arguments) {
 void AddSetOffsets(Command& offsets, const Globals& globals, Run& run) {
   auto arguments = std::make_shared<SetOffsetsArguments>();
   Command* command = offsets.AddCommand("set",
-                                        "Set the committed offsets of a consumer group for one "
+                                        "Set the offsets of a group for one "
                                         "topic. The group's members must be stopped");
   command
       ->AddOption("group", arguments->group,
@@ -239,6 +260,10 @@ void AddSetOffsets(Command& offsets, const Globals& globals, Run& run) {
   command->AddFlag("--no-skip", arguments->no_skip,
                    "Keep a committed offset that is lower than the new one, so that the group "
                    "skips no record. A partition without one starts at its beginning");
+  command->AddFlag("--share", arguments->is_share,
+                   "Create a share group if the group does not exist");
+  command->Footer(
+      "A share group gets all records from the new offset on, also those that it has finished.");
   command->AddFlag("--dry-run", arguments->dry_run, "Show the new offsets without setting them");
   command->OnParsed([&globals, &run, arguments, to, timestamp] {
     if (to->count() + timestamp->count() == 0) {

@@ -1,5 +1,6 @@
 #include "tools/cli/session/admin_session.h"
 
+#include "common/base/error/error.h"
 #include "common/base/random/entropy.h"
 
 namespace conclave::tools {
@@ -68,6 +69,13 @@ absl::StatusOr<v1::CommitOffsetsResponse> AdminSession::SetOffsets(
   return answer.get_future().get();
 }
 
+absl::StatusOr<v1::DescribeShareOffsetsResponse> AdminSession::DescribeShareOffsets(
+    const std::string& group) {
+  v1::DescribeShareOffsetsRequest request;
+  request.set_group(group);
+  return Call(&client::GroupAdmin::DescribeShareOffsets, std::move(request));
+}
+
 AdminSession::~AdminSession() {
   // Ends the clients' retries before the transport is destroyed.
   std::promise<void> gone;
@@ -82,6 +90,14 @@ AdminSession::~AdminSession() {
   // The executor must outlive the transport, whose destruction waits for gRPC.
   transport_.reset();
   executor_.Stop();
+}
+
+absl::Status FirstErrorOf(
+    const google::protobuf::RepeatedPtrField<v1::OffsetCommitResult>& results) {
+  absl::Status status;
+  for (const v1::OffsetCommitResult& result : results)
+    status.Update(StatusFromError(result.error()));
+  return status;
 }
 
 }  // namespace conclave::tools

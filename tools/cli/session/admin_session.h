@@ -29,12 +29,12 @@ class AdminSession {
 
   const ClusterAccess& access() const { return access_; }
 
-  // Calls a method of AdminClient, LinkAdmin or TransactionAdmin.
+  // Calls a method of AdminClient, GroupAdmin, LinkAdmin or TransactionAdmin.
   template <class Client, class Request, class Response>
   absl::StatusOr<Response> Call(void (Client::*method)(Request,
                                                        client::AdminClient::Done<Response>),
                                 Request request) {
-    Client& client = std::get<Client&>(std::tie(*client_, *links_, *transactions_));
+    Client& client = std::get<Client&>(std::tie(*client_, *groups_, *links_, *transactions_));
     std::promise<absl::StatusOr<Response>> answer;
     (client.*method)(std::move(request), [&answer](absl::StatusOr<Response> response) {
       answer.set_value(std::move(response));
@@ -45,6 +45,7 @@ class AdminSession {
   absl::StatusOr<v1::GroupDescription> DescribeGroup(const std::string& group);
   absl::StatusOr<client::GroupAdmin::AvailableGroups> ListGroups(
       const v1::ListGroupsRequest& request);
+  absl::StatusOr<v1::DescribeShareOffsetsResponse> DescribeShareOffsets(const std::string& group);
   absl::StatusOr<v1::DeleteGroupResponse> DeleteGroup(const std::string& group);
   absl::StatusOr<v1::DeleteOffsetsResponse> DeleteOffsets(v1::DeleteOffsetsRequest request);
   absl::StatusOr<v1::CommitOffsetsResponse> SetOffsets(const std::string& group,
@@ -60,6 +61,10 @@ class AdminSession {
   std::unique_ptr<client::LinkAdmin> links_;
   std::unique_ptr<client::TransactionAdmin> transactions_;
 };
+
+// Returns the first error among the items of a response; OK if there is none.
+absl::Status FirstErrorOf(
+    const google::protobuf::RepeatedPtrField<v1::OffsetCommitResult>& results);
 
 // Calls `use` with a session and returns its exit code. If FindCluster() fails, reports that
 // error instead.

@@ -52,6 +52,7 @@ class DataSession {
   Duration timeout() const { return timeout_; }
   // The executor on which the callbacks of the producer and the consumer run.
   Executor& executor() { return executor_; }
+  Transport& transport() { return *transport_; }
 
   // Each of these methods may be called once. They set the bootstrap addresses in `options`.
   client::Producer& MakeProducer(client::ProducerOptions options);

@@ -13,6 +13,7 @@
 #include "tools/console/api/leader_requests.h"
 #include "tools/console/api/record_times.h"
 #include "tools/inspect/group_progress.h"
+#include "tools/inspect/share_progress.h"
 
 namespace conclave::tools::console {
 
@@ -91,6 +92,68 @@ void AddLagsInTime(ClusterConnection& cluster, const v1::GetMetadataResponse& me
   }
 }
 
+using ShareAnswers = std::map<std::string, absl::StatusOr<v1::DescribeShareOffsetsResponse>>;
+
+// Asks for all groups at the same time.
+absl::StatusOr<ShareAnswers> DescribeShareGroups(ClusterConnection& cluster,
+                                                 const std::set<std::string>& names) {
+  ShareAnswers answers;
+  if (names.empty()) return answers;
+  const client::GroupAdmin::Options options = {{}, kReadTimeout, kReadAttemptTimeout};
+  return cluster.AwaitNew<client::GroupAdmin, ShareAnswers>(
+      options, [&](client::GroupAdmin& admin, auto done) {
+        const auto finish = std::make_shared<decltype(done)>(std::move(done));
+        for (const std::string& name : names) {
+          v1::DescribeShareOffsetsRequest request;
+          request.set_group(name);
+          admin.DescribeShareOffsets(request, [&answers, &names, name, finish](auto answer) {
+            answers[name] = std::move(answer);
+            if (answers.size() == names.size()) (*finish)(std::move(answers));
+          });
+        }
+      });
+}
+
+void AddShareLag(const ShareAnswers::mapped_type& answer, v1::console::GroupSummary& summary) {
+  if (!answer.ok()) {
+    summary.set_is_lag_partial(true);
+    return summary.set_lag_note(Describe(answer.status()));
+  }
+  const ShareProgress progress(*answer);
+  std::set<std::string> topics;
+  for (const auto& each : progress.partitions()) {
+    if (topics.insert(each.topic()).second) summary.add_topics(each.topic());
+  }
+  if (const auto lag = progress.lag()) summary.set_lag(*lag);
+  summary.set_lag_note(progress.Note());
+  summary.set_is_lag_partial(progress.is_partial());
+}
+
+absl::Status AddShareDetails(ClusterConnection& cluster, const std::string& group,
+                             v1::console::GroupDetails& details) {
+  ASSIGN_OR_RETURN(const ShareAnswers answers, DescribeShareGroups(cluster, {group}));
+  const auto& answer = answers.at(group);
+  RETURN_IF_ERROR(answer.status());
+  AddShareLag(answer, *details.mutable_summary());
+  const ShareProgress progress(*answer);
+  for (const auto& each : progress.partitions()) *details.add_share_partitions() = each;
+  *details.mutable_share_sum() = progress.sum();
+  return absl::OkStatus();
+}
+
+void AddConsumerDetails(ClusterConnection& cluster, const v1::GetMetadataResponse& metadata,
+                        const v1::GroupDescription& group, v1::console::GroupDetails& details) {
+  GroupProgress progress;
+  progress.AddCommitted(group.offsets());
+  progress.AddAssigned(group);
+  std::set<std::string> names;
+  for (const auto& [topic, id] : progress.topic_ids()) names.insert(topic);
+  progress.AddLogBounds(TopicsWithBounds(cluster, metadata, names));
+  AddLag(progress, *details.mutable_summary());
+  AddPartitionLags(progress, details);
+  AddLagsInTime(cluster, metadata, progress, details);
+}
+
 }  // namespace
 
 absl::StatusOr<v1::console::GroupSummaries> ListGroupSummaries(ClusterConnection& cluster,
@@ -102,6 +165,7 @@ absl::StatusOr<v1::console::GroupSummaries> ListGroupSummaries(ClusterConnection
       cluster.CallBrokers(*metadata, group_methods::kListGroups, ForAllBrokers(*metadata, request));
   v1::console::GroupSummaries summaries;
   std::map<std::string, const v1::GroupListing*> groups;
+  std::set<std::string> share_groups;
   std::set<std::string> names;
   for (const auto& [broker, answer] : answers) {
     if (!answer.ok()) {
@@ -111,15 +175,22 @@ absl::StatusOr<v1::console::GroupSummaries> ListGroupSummaries(ClusterConnection
     }
     for (const v1::GroupListing& group : answer->groups()) {
       groups[group.group()] = &group;
+      if (group.type() == kShareGroupType) share_groups.insert(group.group());
       for (const v1::CommittedOffset& offset : group.offsets()) names.insert(offset.topic());
     }
   }
   const GroupProgress::Topics topics = TopicsWithBounds(cluster, *metadata, names);
+  ASSIGN_OR_RETURN(const ShareAnswers shares, DescribeShareGroups(cluster, share_groups));
   for (const auto& [name, group] : groups) {
     v1::console::GroupSummary& summary = *summaries.add_groups();
     summary.set_name(name);
     summary.set_state(group->state());
     summary.set_members(group->members());
+    summary.set_type(group->type());
+    if (shares.contains(name)) {
+      AddShareLag(shares.at(name), summary);
+      continue;
+    }
     GroupProgress progress;
     progress.AddCommitted(group->offsets());
     progress.AddLogBounds(topics);
@@ -136,21 +207,17 @@ absl::StatusOr<v1::console::GroupDetails> GetGroupDetails(
                                    options, [&](client::GroupAdmin& admin, auto done) {
                                      admin.Describe(request.group(), std::move(done));
                                    }));
-  GroupProgress progress;
-  progress.AddCommitted(group.offsets());
-  progress.AddAssigned(group);
-  std::set<std::string> names;
-  for (const auto& [topic, id] : progress.topic_ids()) names.insert(topic);
-  progress.AddLogBounds(TopicsWithBounds(cluster, *metadata, names));
-
   v1::console::GroupDetails details;
   v1::console::GroupSummary& summary = *details.mutable_summary();
   summary.set_name(group.group());
   summary.set_state(group.state());
   summary.set_members(group.members_size());
-  AddLag(progress, summary);
-  AddPartitionLags(progress, details);
-  AddLagsInTime(cluster, *metadata, progress, details);
+  summary.set_type(group.type());
+  if (group.type() == kShareGroupType) {
+    RETURN_IF_ERROR(AddShareDetails(cluster, group.group(), details));
+  } else {
+    AddConsumerDetails(cluster, *metadata, group, details);
+  }
   group.clear_offsets();
   *details.mutable_description() = std::move(group);
   return details;

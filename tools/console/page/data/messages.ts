@@ -76,6 +76,7 @@ export interface GroupSummary {
   lag?: Int64;
   lagNote: string;
   isLagPartial: boolean;
+  type: string;
 }
 export interface Member {
   memberId: string;
@@ -93,10 +94,25 @@ export interface PartitionLag {
   lag?: Int64;
   lagMs?: Int64;
 }
+export interface SharePartition {
+  topic: string;
+  partition: number;
+  error?: ItemError;
+  waiting: Int64;
+  locked: Int64;
+  delayed: Int64;
+  archiving: Int64;
+  oldestAgeMs?: Int64;
+  totals?: { accepted: Int64; deadLetters: Int64; discarded: Int64; deleted: Int64 };
+  deadLetterProblem: string;
+}
 export interface GroupDetails {
   summary: GroupSummary;
   description: { coordinator: number; type: string; members: Member[] };
   partitions: PartitionLag[];
+  sharePartitions: SharePartition[];
+  /** Only a share group has it. */
+  shareSum?: SharePartition;
 }
 
 export interface OffsetResult {

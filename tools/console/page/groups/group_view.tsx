@@ -14,11 +14,11 @@ import { visible } from "../text/bytes";
 import { command } from "../text/command";
 import { compactNumber, duration, number, ranges, UNKNOWN } from "../text/format";
 import { lagText, StateBadge, Trend } from "./lag";
+import { QueueFigures, QueuePartitions } from "./queue";
 import { ResetDialog } from "./reset_dialog";
 
 const keyOf = (row: { topic: string; partition: number }) => `${row.topic}/${row.partition}`;
 const nameOf = (member: Member) => visible(member.instanceId || member.clientId || member.memberId);
-const protocolOf = (member: Member) => (member.isClassic ? "classic" : "consumer");
 const lagTime = (ms?: number | string) => (Number(ms) === 0 ? "0 s" : duration(ms));
 
 function Partitions({ group }: { group: GroupReading }) {
@@ -85,7 +85,8 @@ function Partitions({ group }: { group: GroupReading }) {
   );
 }
 
-function Members({ members }: { members: Member[] }) {
+function Members({ members, type }: { members: Member[]; type: string }) {
+  const protocolOf = (member: Member) => (member.isClassic ? "classic" : type);
   const columns: Column<Member>[] = [
     { title: "Client", order: nameOf, cell: (member) => <span className="name">{nameOf(member)}</span> },
     { title: "Host", order: (member) => member.clientHost, cell: (member) => member.clientHost },
@@ -126,15 +127,19 @@ function GroupContents({ group }: { group: GroupReading }) {
   const times = group.partitions.flatMap((row) => (row.lagMs === undefined ? [] : [Number(row.lagMs)]));
   return (
     <>
-      <Figures
-        figures={[
-          ["Lag in records", lagText(summary)],
-          ["Lag in time", lagTime(times.length > 0 ? times.reduce((a, b) => Math.max(a, b)) : undefined)],
-          ["Trend", <Trend members={group.summary.members} series={group.lag} />],
-          ["Members", number(summary.members)],
-          ["Coordinator", `Broker ${group.description.coordinator}`],
-        ]}
-      />
+      {group.shareSum ? (
+        <QueueFigures sum={group.shareSum} />
+      ) : (
+        <Figures
+          figures={[
+            ["Lag in records", lagText(summary)],
+            ["Lag in time", lagTime(times.length > 0 ? times.reduce((a, b) => Math.max(a, b)) : undefined)],
+            ["Trend", <Trend members={group.summary.members} series={group.lag} />],
+            ["Members", number(summary.members)],
+            ["Coordinator", `Broker ${group.description.coordinator}`],
+          ]}
+        />
+      )}
       {summary.lagNote && (
         <Notice tone={summary.isLagPartial ? "warning" : "accent"} title="The lag is not exact.">
           The group has {summary.lagNote}.
@@ -148,8 +153,8 @@ function GroupContents({ group }: { group: GroupReading }) {
         format={compactNumber}
         emptyText="The lag is not known for all partitions."
       />
-      <Partitions group={group} />
-      <Members members={group.description.members} />
+      {group.shareSum ? <QueuePartitions partitions={group.sharePartitions} /> : <Partitions group={group} />}
+      <Members members={group.description.members} type={summary.type} />
     </>
   );
 }

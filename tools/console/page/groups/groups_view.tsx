@@ -8,7 +8,7 @@ import { Column, numberColumn, Table, useFilter } from "../parts/table";
 import { View } from "../parts/view";
 import { visible } from "../text/bytes";
 import { command } from "../text/command";
-import { number } from "../text/format";
+import { number, UNKNOWN } from "../text/format";
 import { lagText, StateBadge, Trend } from "./lag";
 
 const MAX_TOPIC_LINKS = 3;
@@ -39,6 +39,7 @@ function GroupTable({ selects, emptyTitle }: { selects: (group: GroupSummary) =>
             ),
           },
           { title: "State", order: (group) => group.state, cell: (group) => <StateBadge state={group.state} /> },
+          { title: "Type", order: (group) => group.type, cell: (group) => group.type || UNKNOWN, isMinor: true },
           numberColumn("Members", (group) => group.members, number, true),
           { title: "Topics", cell: (group) => <TopicLinks topics={group.topics} />, isMinor: true },
           {

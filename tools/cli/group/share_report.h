@@ -1,0 +1,24 @@
+#ifndef CONCLAVE_TOOLS_CLI_GROUP_SHARE_REPORT_H_
+#define CONCLAVE_TOOLS_CLI_GROUP_SHARE_REPORT_H_
+
+#include <string>
+
+#include "tools/cli/base/json.h"
+#include "tools/inspect/share_progress.h"
+
+namespace conclave::tools {
+
+// Adds the members `lag`, `queue` (the sums) and `offsets` (the partitions) to an object.
+void AddShareProgress(const ShareProgress& progress, Json& object);
+Json ShareNumbersToJson(const v1::SharePartitionDescription& numbers);
+
+// Prints a table of the partitions, and explains the numbers that need attention.
+void PrintShareProgress(const ShareProgress& progress);
+
+// These functions return the cells LAG and NOTE of 'group list'.
+std::string ShareLagText(const ShareProgress& progress);
+std::string ShareListNote(const ShareProgress& progress);
+
+}  // namespace conclave::tools
+
+#endif  // CONCLAVE_TOOLS_CLI_GROUP_SHARE_REPORT_H_
