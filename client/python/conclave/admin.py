@@ -15,7 +15,8 @@ from conclave._base.credentials import connection_of
 from conclave._base.event_loop import EventLoopThread
 from conclave.config import ClientConfig
 from conclave.descriptions import (ClusterDescription, GroupDescription, GroupListing,
-                                   TopicDescription, TransactionDescription)
+                                   SharePartitionDescription, TopicDescription,
+                                   TransactionDescription)
 from conclave.records import Start, TopicPartition
 
 T = TypeVar("T")
@@ -124,7 +125,8 @@ class Admin(Client):
     def group_lag(self, group: str) -> Step[dict[TopicPartition, int]]:
         """Returns how many records follow the committed offsets of a group, for each partition that
         has one. The last 1,000 transaction markers of a partition do not count. Records of open and
-        aborted transactions count, and so do records that compaction has removed."""
+        aborted transactions count, and so do records that compaction has removed. For a share
+        group, it returns the numbers of unfinished records."""
         return self._call(AdminCore.group_lag, arguments.group(group))
 
     @blocking
@@ -148,6 +150,19 @@ class Admin(Client):
         not exist. Changes nothing if an offset is beyond the end of its log. If the coordinator
         refuses an offset, the other offsets are set nevertheless."""
         return self._call(AdminCore.set_offsets, arguments.group(group), arguments.offsets(offsets))
+
+    @blocking
+    def describe_share_offsets(self, group: str
+                               ) -> Step[dict[TopicPartition, SharePartitionDescription]]:
+        """Returns the waiting, locked, delayed and finished records of a share group."""
+        return self._call(AdminCore.describe_share_offsets, arguments.group(group))
+
+    @blocking
+    def reset_share_offsets(self, group: str, offsets: Mapping[TopicPartition, int]) -> Step[None]:
+        """Works like set_offsets(), for a share group. The group gets all records from these
+        offsets on, also those that it has finished."""
+        return self._call(AdminCore.reset_share_offsets, arguments.group(group),
+                          arguments.offsets(offsets))
 
     # --- Transactions
 

@@ -16,9 +16,9 @@ from collections import deque
 from concurrent.futures import Future
 from contextlib import AbstractAsyncContextManager
 from types import TracebackType
-from typing import Any, Callable, Concatenate, Generic, ParamSpec, Self, TypeVar
+from typing import Any, Awaitable, Callable, Concatenate, Generic, ParamSpec, Self, TypeVar
 
-from conclave import admin, consumer, group_consumer, producer, transactional_producer
+from conclave import admin, consumer, group_consumer, producer, transactional_producer, worker
 from conclave._base.call import awaitable
 from conclave._base.client import Client, raise_or_log
 from conclave._base.latch import post_to
@@ -27,9 +27,10 @@ from conclave._produce.record_sink import RecordSink
 from conclave._read.record_source import RecordSource
 from conclave._transaction.block import AsyncTransactionBlock
 from conclave.errors import ConclaveError
+from conclave.jobs import Job
 from conclave.records import Headers, Record, RecordMetadata
 
-__all__ = ["Admin", "Consumer", "GroupConsumer", "Producer", "TransactionalProducer"]
+__all__ = ["Admin", "Consumer", "GroupConsumer", "Producer", "TransactionalProducer", "Worker"]
 
 C = TypeVar("C", bound=Client)
 R = TypeVar("R", bound=RecordSource)
@@ -59,7 +60,8 @@ def _in_event_loop(keywords: dict[str, Any]) -> dict[str, Any]:
 
         return lambda event: asyncio.run_coroutine_threadsafe(run(event), loop).result()
 
-    return {name: adapt(value) if name in ("on_event", "on_position") and callable(value) else value
+    callbacks = ("on_event", "on_position", "on_result")
+    return {name: adapt(value) if name in callbacks and callable(value) else value
             for name, value in keywords.items()}
 
 
@@ -262,6 +264,23 @@ class GroupConsumer(_RecordSource[group_consumer.GroupConsumer]):
         return self._client.member_epoch
 
 
+class Worker:
+    """The asyncio form of conclave.Worker."""
+
+    @_with_arguments_of(worker.Worker)
+    def __init__(self, *arguments: Any, **keywords: Any) -> None:
+        self._worker = worker.Worker(*arguments, **_in_event_loop(keywords))
+
+    async def run(self, handler: Callable[[Job], Awaitable[object]]) -> None:
+        """Works like conclave.Worker.run(), with `concurrency` tasks. Cancelling it cancels the
+        running handlers, and their attempts do not count."""
+        await self._worker._run_async(handler)
+
+    def stop(self) -> None:
+        """Lets run() end after the running jobs. It does not wait."""
+        self._worker.stop()
+
+
 class Admin(_Client[admin.Admin]):
     """The asyncio form of conclave.Admin."""
 
@@ -282,6 +301,8 @@ class Admin(_Client[admin.Admin]):
     delete_group = awaitable(admin.Admin.delete_group)
     delete_offsets = awaitable(admin.Admin.delete_offsets)
     set_offsets = awaitable(admin.Admin.set_offsets)
+    describe_share_offsets = awaitable(admin.Admin.describe_share_offsets)
+    reset_share_offsets = awaitable(admin.Admin.reset_share_offsets)
     list_transactions = awaitable(admin.Admin.list_transactions)
     describe_transaction = awaitable(admin.Admin.describe_transaction)
     abort_transaction = awaitable(admin.Admin.abort_transaction)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from conclave.errors import ConclaveError
 from conclave.records import TopicPartition
 
 
@@ -77,7 +78,32 @@ class GroupDescription:
     offsets: dict[TopicPartition, int]
     """The committed offsets."""
     type: str = ""
-    """consumer, or classic for Kafka's classic protocol. Empty if the group never had a member."""
+    """consumer, share, or classic for Kafka's classic protocol. Empty if the group never had a
+    member."""
+
+
+@dataclass(frozen=True)
+class SharePartitionDescription:
+    """The numbers of records of one partition in a share group. They may include transaction
+    markers."""
+    start_offset: int | None
+    """All records below this offset are finished. None: the group has not read the partition."""
+    waiting: int
+    locked: int
+    delayed: int
+    archiving: int
+    """These records wait until their dead letters are written."""
+    oldest_age: float | None
+    """The age of the first unfinished record, in seconds."""
+    accepted: int
+    dead_letters: int
+    discarded: int
+    """These records have failed while the group had no topic for dead letters."""
+    deleted_unread: int
+    dead_letter_problem: str
+    """The reason why the leader cannot write dead letters; empty if it can."""
+    error: ConclaveError | None
+    """If the leader has not answered, the numbers of unfinished records are not valid."""
 
 
 @dataclass(frozen=True)

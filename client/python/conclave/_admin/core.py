@@ -8,7 +8,7 @@ from typing import Any, Callable
 
 from conclave._base import messages
 from conclave._base.backoff import Backoff
-from conclave._base.channels import raise_if_error
+from conclave._base.channels import error_from_message, raise_if_error
 from conclave._base.event_loop import EventLoopThread
 from conclave._base.failover import FailoverCaller
 from conclave._base.messages import Method
@@ -19,7 +19,8 @@ from conclave._read.offsets import OffsetLookup
 from conclave._transaction.coordinator import TransactionCaller
 from conclave.descriptions import (BrokerDescription, ClusterDescription, GroupDescription,
                                    GroupListing, MemberDescription, PartitionDescription,
-                                   TopicDescription, TransactionDescription)
+                                   SharePartitionDescription, TopicDescription,
+                                   TransactionDescription)
 from conclave.errors import AuthorizationError, ConclaveError
 from conclave.records import Start, TopicPartition
 
@@ -89,7 +90,11 @@ class AdminCore:
 
     async def group_lag(self, group: str) -> dict[TopicPartition, int]:
         deadline = time.monotonic() + self._timeout
-        offsets = (await self.describe_group(group)).offsets
+        described = await self.describe_group(group)
+        if described.type == "share":
+            found = await self.describe_share_offsets(group, deadline - time.monotonic())
+            return {name: _unfinished(partition) for name, partition in found.items()}
+        offsets = described.offsets
         lookup = OffsetLookup(self._metadata, self._channels, read_committed=False,
                               with_markers=True)
         answers = await lookup.ask_all(offsets, "latest", deadline)
@@ -108,15 +113,32 @@ class AdminCore:
         return {TopicPartition(one.topic, one.partition): one.offset for one in response.offsets}
 
     async def set_offsets(self, group: str, offsets: dict[TopicPartition, int]) -> None:
+        await self._store_offsets(_group_method("CommitOffsets"), offsets,
+                                  messages.CommitOffsetsRequest(group=group, member_epoch=-1))
+
+    async def reset_share_offsets(self, group: str, offsets: dict[TopicPartition, int]) -> None:
+        await self._store_offsets(messages.method("ShareService", "ResetShareOffsets"), offsets,
+                                  messages.ResetShareOffsetsRequest(group=group))
+
+    async def _store_offsets(self, method: Method, offsets: dict[TopicPartition, int],
+                             request: Any) -> None:
         deadline = time.monotonic() + self._timeout
         lookup = OffsetLookup(self._metadata, self._channels, read_committed=False)
         await lookup.check_in_log(offsets, deadline)
-        request = messages.CommitOffsetsRequest(group=group, member_epoch=-1)
         for name, offset in offsets.items():
             request.offsets.add(topic=name.topic, partition=name.partition, offset=offset,
                                 leader_epoch=-1)
-        await self._ask_coordinator(group, "CommitOffsets", request, deadline - time.monotonic(),
-                                    raise_first_error)
+        caller = GroupCaller(request.group, self._metadata, self._channels)
+        await caller.call(method, request, deadline - time.monotonic(), raise_first_error)
+
+    async def describe_share_offsets(self, group: str, timeout: float | None = None
+                                     ) -> dict[TopicPartition, SharePartitionDescription]:
+        response = await GroupCaller(group, self._metadata, self._channels).call(
+            messages.method("ShareService", "DescribeShareOffsets"),
+            messages.DescribeShareOffsetsRequest(group=group),
+            self._timeout if timeout is None else timeout)
+        return {TopicPartition(one.topic, one.partition): _share_partition(one)
+                for one in response.partitions}
 
     async def list_groups(self) -> list[GroupListing]:
         answers = await self._ask_all_brokers(_group_method("ListGroups"),
@@ -232,6 +254,22 @@ def _group(group: Any) -> GroupDescription:
                if one.HasField("offset")}
     return GroupDescription(group.group, group.state, group.coordinator, members, offsets,
                             group.type)
+
+
+def _share_partition(found: Any) -> SharePartitionDescription:
+    return SharePartitionDescription(
+        found.start_offset if found.HasField("start_offset") else None,
+        found.waiting, found.locked, found.delayed, found.archiving,
+        found.oldest_age_ms / 1000 if found.HasField("oldest_age_ms") else None,
+        found.totals.accepted, found.totals.dead_letters, found.totals.discarded,
+        found.totals.deleted, found.dead_letter_problem,
+        error_from_message(found.error) if found.error.code else None)
+
+
+def _unfinished(partition: SharePartitionDescription) -> int:
+    if partition.error is not None:
+        raise partition.error
+    return partition.waiting + partition.locked + partition.delayed + partition.archiving
 
 
 def _transaction(found: Any) -> TransactionDescription:

@@ -175,6 +175,10 @@ class Channels:
                 and time.monotonic() >= self._created_at[endpoint] + _MIN_CHANNEL_AGE):
             self._retire(endpoint, _MIN_CHANNEL_AGE if error.not_sent else _RETIREMENT)
 
+    def _headers(self, broker: int | None) -> Any:
+        headers = self._credentials.headers()
+        return headers if broker is None else (*headers, (_NODE, f"broker {broker}"))
+
     async def call(self, endpoint: str, method: Method, request: Any, timeout: float,
                    broker: int | None = None) -> Any:
         """Sends a request and returns the response. Raises ConclaveError. If `broker` is given,
@@ -184,9 +188,7 @@ class Channels:
         if key not in self._callables:
             self._callables[key] = self._channel(endpoint).unary_unary(
                 method.path, method.request.SerializeToString, method.response.FromString)
-        timeout, headers = max(timeout, 0.001), self._credentials.headers()
-        if broker is not None:
-            headers += ((_NODE, f"broker {broker}"),)
+        timeout, headers = max(timeout, 0.001), self._headers(broker)
         if self._without_threads:
             return _call_blocking(self._callables[key], endpoint, request, timeout, headers)
         try:
@@ -212,12 +214,12 @@ class Channels:
             raise failure
         return call.result()
 
-    def open_stream(self, endpoint: str, method: Method) -> Stream:
-        """Opens a stream in both directions."""
+    def open_stream(self, endpoint: str, method: Method, broker: int | None = None) -> Stream:
+        """Opens a stream in both directions. See call() for `broker`."""
         self._follow_certificates()
         start = self._channel(endpoint).stream_stream(
             method.path, method.request.SerializeToString, method.response.FromString)
-        return Stream(functools.partial(start, metadata=self._credentials.headers()), endpoint,
+        return Stream(functools.partial(start, metadata=self._headers(broker)), endpoint,
                       self._failed)
 
     def never_destroy(self) -> None:
@@ -270,6 +272,10 @@ class Stream:
             raise message
         return message
 
-    def close(self) -> None:
+    def half_close(self) -> None:
+        """Tells the server that no further message follows."""
         self._outgoing.put(None)
+
+    def close(self) -> None:
+        self.half_close()
         self._call.cancel()

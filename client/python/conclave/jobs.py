@@ -1,0 +1,42 @@
+"""The values that a program exchanges with a Worker."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Literal
+
+from conclave._base import arguments
+from conclave.errors import ConclaveError
+from conclave.records import Record
+
+Outcome = Literal["accept", "release", "reject", "return"]
+"""A returned job was not tried, or was interrupted. Its delivery does not count."""
+
+
+@dataclass(frozen=True, slots=True)
+class Job(Record):
+    """One delivery of a record to a worker."""
+    delivery_count: int = 1
+    """This is 1 for the first delivery. A number can repeat after a change of the leader."""
+
+
+@dataclass(frozen=True, slots=True)
+class JobResult:
+    """The answer of the cluster to the acknowledgement of a job."""
+    job: Job
+    outcome: Outcome
+    error: ConclaveError | None
+    """None if the outcome is durable. Otherwise the record may be delivered again."""
+
+
+class Reject(Exception):
+    """A handler raises this if its job can never succeed. The job becomes a dead letter at once."""
+
+
+class Release(Exception):
+    """A handler raises this to have its job delivered again. It counts as a failed attempt, but
+    is not logged. `delay` is in seconds, and replaces the group's retry delay."""
+
+    def __init__(self, delay: float | None = None) -> None:
+        super().__init__(delay)
+        self.delay = None if delay is None else arguments.seconds("delay", delay, 0)
