@@ -333,6 +333,16 @@ class ViewsTest(BrowserTest):
         self.page.expect_row("archive")
         self.assertNotEqual(self.cluster.cli("group", "describe", "late").returncode, 0)
 
+    def test_a_share_group_shows_its_queue(self):
+        self.cluster.must("topic", "create", "jobs")
+        self.cluster.must("config", "set", "--group", "workers", "share.retry.backoff.ms=1h")
+        self.cluster.must("produce", "jobs", stdin="0\n0\n65\n1\n0\n0\n0\n")
+        self.cluster.must("consume", "jobs", "--share-group", "workers", "--count", 4, "--exec", "exit $(cat)")
+        self.visit("/groups")
+        self.page.expect_row("workers", "share", "jobs", "4")
+        self.page.click("workers")
+        self.page.wait(lambda: [row[1:4] + row[5:] for row in self.page.rows()] == [list("3012010")], "the queue has its numbers")
+
     def test_a_growing_lag_has_a_trend(self):
         self.cluster.must("topic", "create", "growing")
         self.cluster.must("offsets", "set", "slow", "growing", "--to", "end")

@@ -10,6 +10,7 @@ import unittest
 
 import test_main
 from conclave_cluster import Cluster, current_grpc_prefix, run, runfile
+from waiting import wait_until
 
 
 PROJECT = "client/examples/project"
@@ -66,6 +67,7 @@ class ExamplesTest(unittest.TestCase):
         self.check_blocking_clients(f"{build}/greet")
         self.check_worker(f"{build}/worker")
         self.check_upper(f"{build}/upper")
+        self.check_jobs(f"{build}/jobs")
         self.check_grpc_is_unchanged(f"{build}/greet")
         self.check_pkg_config(prefix)
 
@@ -106,6 +108,16 @@ class ExamplesTest(unittest.TestCase):
         self.assertEqual(process.returncode, 0)
         self.assertEqual(copied, "HELLO, LOG\n" * 2)
         self.assertEqual(self.cluster.json("group", "describe", "upper")["groups"][0]["lag"], 0)
+
+    def check_jobs(self, jobs):
+        """Needs the two records of check_blocking_clients()."""
+        with subprocess.Popen([jobs, self.broker, "greetings"], stdout=subprocess.PIPE, text=True) as process:
+            try:
+                self.assertEqual([process.stdout.readline() for _ in range(2)], ["hello, log\n"] * 2)
+                wait_until(lambda: self.cluster.json("offsets", "get", "printers")["queue"]["accepted"] == 2,
+                           "both jobs are accepted")
+            finally:
+                process.kill()
 
     def check_grpc_is_unchanged(self, program):
         """Checks that the library replaces no function of gRPC in the program of a user."""
@@ -152,9 +164,11 @@ class ExamplesTest(unittest.TestCase):
                      "docs/examples/hello.py"):
             with open(runfile(path), encoding="utf-8") as file:
                 self.assertIn(file.read(), text, path)
-        with open(runfile("docs/transactions.md"), encoding="utf-8") as page, \
-                open(runfile(f"{PROJECT}/upper.cc"), encoding="utf-8") as source:
-            self.assertIn(source.read(), page.read())
+        for name, path in (("transactions", f"{PROJECT}/upper.cc"), ("queues", f"{PROJECT}/jobs.cc"),
+                           ("queues", "docs/examples/worker.py")):
+            with open(runfile(f"docs/{name}.md"), encoding="utf-8") as page, \
+                    open(runfile(path), encoding="utf-8") as source:
+                self.assertIn(source.read(), page.read())
 
 
 if __name__ == "__main__":

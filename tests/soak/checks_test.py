@@ -13,6 +13,7 @@ from checks.completeness import check_completeness  # noqa: E402
 from checks.errors import ErrorJudge  # noqa: E402
 from checks.growth import Growth  # noqa: E402
 from checks.health import HealthProbe  # noqa: E402
+from checks.jobs import Attempt, Letter, job_violations  # noqa: E402
 from checks.ledger import Ledger, Outcome, Record, Write  # noqa: E402
 from checks.progress import LIMIT_S, Progress  # noqa: E402
 from journal import Journal  # noqa: E402
@@ -152,6 +153,28 @@ class TimedChecksTest(unittest.TestCase):
             for self.time in range(0, 60, 10):
                 probe.check()
             self.assertEqual(self.take_failures(), ["wrong health"] * healthy)
+
+
+class JobsTest(unittest.TestCase):
+    def test_each_rule(self):
+        """An attempt has a count, an outcome, a begin and an error. It takes 2 s, and the limit is 2."""
+        [record] = log("a")
+        for attempts, letters, expected in (
+                ([(1, "release", 0, ""), (2, "accept", 3, "")], [], []),
+                ([(1, "accept", 0, "lost"), (1, "accept", 1, "")], [], []),
+                ([(1, "reject", 0, "")], [1, 1], []),
+                ([(1, "accept", 0, ""), (2, "accept", 3, "")], [], ["wrong delivery"]),
+                ([(1, "release", 0, ""), (2, "accept", 1, "")], [], ["wrong delivery"]),
+                ([(1, "release", 0, ""), (1, "accept", 3, "")], [], ["wrong delivery"]),
+                ([(3, "accept", 0, "")], [], ["wrong delivery"]),
+                ([(2, "accept", 0, "")], [2], ["wrong dead letter"]),
+                ([(1, "release", 0, "")], [1], ["wrong dead letter"]),
+                ([(1, "accept", 0, "lost"), (2, "release", 3, "")], [], ["skipped record"]),
+                ([], [], ["skipped record"])):
+            tried = [Attempt(record, count, outcome, begin, begin + 2, error) for count, outcome, begin, error in attempts]
+            found = job_violations([record], {0: 1}, tried, [Letter(record, it) for it in letters], 2)
+            self.assertEqual([kind for kind, _ in found], expected, attempts)
+        self.assertIn("invented record", dict(job_violations([], {0: 1}, [Attempt(record, 1, "accept", 0, 1, "")], [], 2)))
 
 
 if __name__ == "__main__":

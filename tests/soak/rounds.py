@@ -35,6 +35,7 @@ class Rounds:
             cluster.programs = self._soak.programs
             self._run_round(["upgrade", *(it for it in ("kill", "cut") if it in self._modules)], [])
         self._soak.add_bucket()
+        self._soak.is_upgraded.set()
         # Only a process that lives for long can show a leak.
         spared = [cluster.controllers[-1], cluster.brokers[2]] if self._soak.seconds >= FULL_SOAK_S else []
         # A slow machine must not leave out the faults of a short soak.

@@ -43,6 +43,8 @@ class Soak:
         # It is set after the last round. The workloads then finish, and check their records.
         self.ending = threading.Event()
         self.has_bucket = threading.Event()
+        # It is set when the cluster has the feature level of the tested programs.
+        self.is_upgraded = threading.Event()
         # The workloads leave these topics for the restore.
         self.kept_topics = []
         # The ids of the topics that a link takes over. Their brokers may set records aside.

@@ -51,12 +51,16 @@ class Topic:
         for _ in range(members):
             member_class(self, libraries, lifetime, **options).start()
 
-    def await_groups(self):
-        """Waits until each group has read a record of each partition that is sent after this call."""
+    def await_new_writes(self):
+        """Returns an acknowledged write for each partition that is sent after this call."""
         begin, until = self._soak.journal.now(), self._soak.progress.until
         until(lambda: self._ticker.last_writes and self._ticker.last_writes[0].time > begin,
               f"all partitions of {self.name} store a record")
-        writes = self._ticker.last_writes
+        return self._ticker.last_writes
+
+    def await_groups(self):
+        """Waits until each group has read a record of each partition that is sent after this call."""
+        writes, until = self.await_new_writes(), self._soak.progress.until
         for group in list(self.groups):
             try:
                 for write in writes:

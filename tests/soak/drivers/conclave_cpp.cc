@@ -3,9 +3,12 @@
 #include <glog/logging.h>
 #include <sys/socket.h>
 
+#include <chrono>
 #include <cstdio>
 #include <cstdlib>
+#include <future>
 #include <iostream>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
@@ -16,12 +19,78 @@
 #include "client/blocking/blocking_group_consumer.h"
 #include "client/blocking/blocking_producer.h"
 #include "client/blocking/blocking_transactional_producer.h"
+#include "client/blocking/worker.h"
 #include "common/base/error/error.h"
+#include "common/base/executor/mutex.h"
 
 namespace conclave::client {
 namespace {
 
 using nlohmann::json;
+
+class RecordingWorker {
+ public:
+  RecordingWorker(const std::string& group, const std::string& topic, const ClientConfig& config)
+      : worker_({.group = group, .topics = {topic}, .concurrency = 2}, config) {
+    ended_ = std::async(std::launch::async, [this] {
+      return worker_.Run([this](const Job& job) { return Handle(job); },
+                         [this](const Job& job, JobOutcome, const absl::Status& status) {
+                           AddResult(job, status);
+                         });
+    });
+  }
+  ~RecordingWorker() { Stop().IgnoreError(); }
+
+  absl::Status TakeAttempts(json& response) {
+    response["is_running"] = ended_.wait_for(std::chrono::seconds(0)) != std::future_status::ready;
+    const MutexLock lock(mutex_);
+    response["attempts"] = std::exchange(attempts_, json::array());
+    return absl::OkStatus();
+  }
+
+  absl::Status Stop() {
+    worker_.Stop();
+    return ended_.get();
+  }
+
+ private:
+  // Python's time.monotonic_ns() reads the same clock.
+  static int64_t Now() { return std::chrono::steady_clock::now().time_since_epoch().count(); }
+
+  JobOutcome Handle(const Job& job) {
+    const int64_t begin = Now();
+    const int64_t offset = job.record.offset();
+    std::this_thread::sleep_for(std::chrono::milliseconds(offset % 200 == 3 ? 4000 : 5));
+    const bool rejects = offset % 20 == 0;
+    const bool fails = offset % 20 == 1 || (offset % 20 == 2 && job.delivery_count == 1);
+    const json record = {{"partition", job.partition.partition.value()},
+                         {"offset", offset},
+                         {"key", job.record.key()},
+                         {"value", job.record.value()}};
+    const MutexLock lock(mutex_);
+    unanswered_[job.id] = {{"record", record},
+                           {"count", job.delivery_count},
+                           {"begin", begin},
+                           {"end", Now()},
+                           {"outcome", rejects ? "reject" : (fails ? "release" : "accept")}};
+    return rejects ? JobOutcome::Reject() : (fails ? JobOutcome::Release() : JobOutcome::Accept());
+  }
+
+  void AddResult(const Job& job, const absl::Status& status) {
+    const MutexLock lock(mutex_);
+    auto attempt = unanswered_.extract(job.id);
+    // A worker that stops returns jobs without calling the handler.
+    if (attempt.empty()) return;
+    attempt.mapped()["error"] = status.ok() ? "" : Describe(status);
+    attempts_.push_back(std::move(attempt.mapped()));
+  }
+
+  Worker worker_;
+  Mutex mutex_;
+  std::map<JobId, json> unanswered_ ABSL_GUARDED_BY(mutex_);
+  json attempts_ ABSL_GUARDED_BY(mutex_) = json::array();
+  std::shared_future<absl::Status> ended_;
+};
 
 class DrivenClient {
  public:
@@ -31,6 +100,8 @@ class DrivenClient {
     if (op == "send") return Send(request.at("records"), response);
     if (op == "poll") return Poll(response);
     if (op == "commit_offsets") return consumer_->Commit();
+    if (op == "take_attempts") return worker_->TakeAttempts(response);
+    if (op == "stop_worker") return worker_->Stop();
     if (op == "begin") return transactor_->Begin();
     if (op == "abort") return transactor_->Abort();
     CHECK_EQ(op, "commit");
@@ -44,6 +115,11 @@ class DrivenClient {
     config.ca_file = options.at("ca");
     config.user = options.at("user");
     config.password = options.at("password");
+    if (options.at("protocol") == "share") {
+      worker_.emplace(options.at("group").get<std::string>(),
+                      options.at("input").get<std::string>(), config);
+      return absl::OkStatus();
+    }
     output_ = options.at("output");
     TransactionOptions writing;
     writing.transactional_id = options.at("transactional_id");
@@ -103,6 +179,7 @@ class DrivenClient {
   }
 
   std::string output_;
+  std::optional<RecordingWorker> worker_;
   std::optional<BlockingGroupConsumer> consumer_;
   std::optional<BlockingProducer> producer_;
   std::optional<BlockingTransactionalProducer> transactor_;

@@ -1,21 +1,58 @@
 """The driver of Conclave's Python client; see README.md."""
 
-from conclave import ClientConfig, ConclaveError, GroupConsumer, Producer, TransactionalProducer
+import collections
+import concurrent.futures
+import time
+
+from conclave import ClientConfig, ConclaveError, GroupConsumer, Producer, Reject, Release, TransactionalProducer, Worker
 
 from serving import describe_record, serve
+
+
+class RecordingWorker:
+    def __init__(self, *arguments, **options):
+        self._times, self._attempts = {}, collections.deque()
+        self._worker = Worker(*arguments, concurrency=2, prefetch=4, on_result=self._add, **options)
+        self._running = concurrent.futures.ThreadPoolExecutor(1).submit(self._worker.run, self._handle)
+
+    def take_attempts(self):
+        return {"is_running": not self._running.done(),
+                "attempts": [self._attempts.popleft() for _ in range(len(self._attempts))]}
+
+    def stop(self):
+        """Returns the error that has ended the worker, or None."""
+        self._worker.stop()
+        return self._running.exception()
+
+    def _handle(self, job):
+        begin = time.monotonic_ns()
+        time.sleep(4 if job.offset % 200 == 3 else 0.005)
+        self._times[id(job)] = {"begin": begin, "end": time.monotonic_ns()}
+        if job.offset % 20 == 0:
+            raise Reject
+        if job.offset % 20 == 1 or (job.offset % 20 == 2 and job.delivery_count == 1):
+            raise Release
+
+    def _add(self, result):
+        job = result.job
+        self._attempts.append({"record": describe_record(job.partition, job.offset, job.key, job.value),
+                               "count": job.delivery_count, "outcome": result.outcome,
+                               "error": str(result.error or ""), **self._times.pop(id(job))})
 
 
 class Client:
     """The library knows the offsets of the records that it has returned, and commits those."""
 
     def __init__(self):
-        self._output = self._producer = self._consumer = None
+        self._output = self._producer = self._consumer = self._worker = None
 
     def open(self, bootstrap, transactional_id, **options):
         self._output = options["output"]
         bootstrap = bootstrap.split(",")
         config = ClientConfig(ca_file=options["ca"], user=options["user"], password=options["password"])
-        if options["input"]:
+        if options["protocol"] == "share":
+            self._worker = RecordingWorker(bootstrap, options["group"], [options["input"]], config=config)
+        elif options["input"]:
             self._consumer = GroupConsumer(
                 bootstrap, options["group"], [options["input"]], config=config, reset="earliest",
                 rack=options["rack"], auto_commit=False, transactional=bool(transactional_id),
@@ -49,7 +86,16 @@ class Client:
     def commit(self, **_):
         self._producer.commit()
 
+    def take_attempts(self):
+        return self._worker.take_attempts()
+
+    def stop_worker(self):
+        if error := self._worker.stop():
+            raise error
+
     def close(self):
+        if self._worker is not None:
+            self._worker.stop()
         if self._producer is not None:
             self._producer.close(timeout=5)
         if self._consumer is not None:

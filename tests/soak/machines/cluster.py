@@ -100,6 +100,10 @@ class Cluster:
         """Versions before 0.3.0 lack the command."""
         return "undelete" in self.command("topic", "--help")
 
+    def has_share_groups(self):
+        """Versions before 0.4.0 lack the option."""
+        return "--share-group" in self.command("consume", "--help")
+
     def supports_bucket(self):
         """Versions before 0.3.0 lack the command, and refuse its settings."""
         return bool(re.search(r"(?m)^ +bucket ", run(self.programs / "conclave", "--help")))

@@ -1,0 +1,271 @@
+"""Share groups with the command and the Python package, on secured brokers with several shards."""
+
+import asyncio
+import concurrent.futures
+import json
+import os
+import signal
+import subprocess
+import sys
+import threading
+import time
+import unittest
+
+import test_main
+from conclave_cluster import CONCLAVE, Cluster, runfile
+from waiting import wait_until
+
+sys.path.insert(0, runfile("client/python/tests"))
+import installed_package  # noqa: E402
+
+from conclave import Admin, AuthorizationError, Release, TopicPartition, Worker, aio  # noqa: E402
+
+ENABLE = "errors.deadletterqueue.group.enable=true"
+TIMEOUT_S = 60
+
+
+class QueuesTest(unittest.TestCase):
+    """Each test has a topic and a group with the name `self.name`."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.cluster = Cluster(controllers=1, brokers=2, secure=True)
+        cls.addClassCleanup(cls.cluster.close)
+        cls.cluster.wait_until_active(2)
+        os.environ["CONCLAVE_CLIENT_CONFIG"] = cls.cluster.description["client_config_file"]
+        cls.admin = Admin(cls.cluster.bootstrap)
+        cls.addClassCleanup(cls.admin.close)
+
+    def setUp(self):
+        self.name = self._testMethodName
+        self.dead = self.name + "-dead"
+        self.must = self.cluster.must
+
+    def create(self, values, *settings, partitions=1):
+        self.must("topic", "create", self.dead, "--config", ENABLE)
+        self.must("config", "set", "--group", self.name, f"errors.deadletterqueue.topic.name={self.dead}", *settings)
+        self.must("topic", "create", self.name, "--partitions", partitions)
+        self.produce(self.name, [{"value": value, "partition": i % partitions} for i, value in enumerate(values)])
+
+    def produce(self, topic, records):
+        self.must("produce", topic, "--format", "json", "--keep-partitions",
+                  stdin="".join(json.dumps(record) + "\n" for record in records))
+
+    def values(self, topic):
+        return self.must("consume", topic, "--from-beginning", "--exit-at-end").split()
+
+    def consume(self, *options):
+        return self.cluster.cli("consume", self.name, "--share-group", self.name, *options)
+
+    def described(self):
+        return self.cluster.json("group", "describe", self.name)["groups"][0]
+
+    def expect(self, **numbers):
+        try:
+            wait_until(lambda: numbers.items() <= self.described()["queue"].items(), f"the queue has {numbers}")
+        except AssertionError as error:
+            self.fail(f"{error}; it has {self.described()}")
+
+    def assert_fails(self, result, text, code=1):
+        self.assertEqual(result.returncode, code, result.stderr)
+        self.assertIn(text, result.stderr)
+
+    def start_worker(self, handler, **options):
+        """Returns a list that gets the results."""
+        results = []
+        worker = Worker(self.cluster.bootstrap, self.name, [self.name], on_result=results.append, **options)
+        running = concurrent.futures.ThreadPoolExecutor(1).submit(worker.run, handler)
+        self.addCleanup(running.result, TIMEOUT_S)
+        self.addCleanup(worker.stop)
+        return results
+
+    def start_process(self, *command, **options):
+        process = self.enterContext(subprocess.Popen(command, stdout=subprocess.PIPE, text=True, **options))
+        self.addCleanup(process.kill)
+        return process
+
+    # --- The command
+
+    def test_printing_and_administration(self):
+        self.create("abcde")
+        self.assertEqual(self.consume("--count", 2, "--prefetch", 10).stdout, "a\nb\n")
+        self.expect(accepted=2, waiting=3, locked=0)
+        self.assertEqual([self.described()[key] for key in ("type", "members", "lag")], ["share", [], 3])
+        self.assertRegex(self.must("group", "list"), rf"{self.name} +empty +0 +1 +3 +share +3 waiting, oldest \d+s")
+        self.assertRegex(self.must("offsets", "get", self.name), rf"{self.name} +0 +2 +3 +0 +0 +\d+s +2 +0 +0 +0")
+        self.must("offsets", "set", self.name, self.name, "--to", 1)
+        self.assertEqual(self.consume("--count", 1).stdout, "b\n")
+        partition = TopicPartition(self.name, 0)
+        self.admin.reset_share_offsets(self.name, {partition: 4})
+        self.assertEqual(self.admin.describe_share_offsets(self.name)[partition].start_offset, 4)
+        self.assertEqual(self.admin.group_lag(self.name), {partition: 1})
+        self.must("offsets", "delete", self.name, self.name)
+        self.assertEqual(self.consume("--count", 1).stdout, "a\n")
+        self.must("group", "delete", self.name)
+        self.must("offsets", "set", self.name, self.name, "--to", 3, "--share")
+        self.assertEqual(self.consume("--count", 1).stdout, "d\n")
+
+    def test_exit_codes(self):
+        self.create(["0", "65", "1"], "share.delivery.count.limit=2", partitions=3)
+        # None of these failures uses an attempt.
+        self.assert_fails(self.consume("--exec", "/no/such/program"), "stays in the queue")
+        self.assert_fails(self.consume("--exec", "echo 'open"), "cannot parse")
+        self.assert_fails(self.consume("--key", "k"), "cannot filter", code=2)
+        with open("/dev/full", "wb") as full:
+            self.assertEqual(subprocess.call([CONCLAVE, "consume", self.name, "--share-group", self.name],
+                                             stdout=full, timeout=TIMEOUT_S), 1)
+        result = self.consume("--count", 4, "--concurrency", 2,
+                              "--exec", "code=$(cat); echo $code/$CONCLAVE_JOB_DELIVERY_COUNT; exit $code")
+        self.assertEqual((result.returncode, sorted(result.stdout.split())), (0, ["0/1", "1/1", "1/2", "65/1"]))
+        self.expect(accepted=1, dead_letters=2)
+        self.assertCountEqual(self.values(self.dead), ["65", "1"])
+
+    def test_sigterm_lets_the_command_finish(self):
+        self.create("ab")
+        os.mkfifo(gate := os.path.join(self.cluster.dir, "gate"))
+        process = self.start_process(CONCLAVE, "consume", self.name, "--share-group", self.name,
+                                     "--exec", f"echo begun; cat {gate}")
+        self.assertEqual(process.stdout.readline(), "begun\n")
+        process.terminate()
+        self.expect(locked=1)
+        open(gate, "wb").close()
+        self.assertEqual(process.wait(TIMEOUT_S), 0)
+        self.expect(accepted=1, waiting=1)
+
+    def test_redrive(self):
+        def redrive(*options):
+            return self.cluster.json("group", "redrive", self.name, *options)["sent"].get(self.name, 0)
+
+        def letter(value, **headers):
+            headers = {"group": self.name, "topic": self.name, "partition": "0", "offset": "0", **headers}
+            return {"value": value, "partition": 0,
+                    "headers": {f"__dlq.errors.{name}": text for name, text in headers.items()}}
+        self.create("ab")
+        self.consume("--count", 2, "--exec", "exit 65")
+        self.expect(dead_letters=2)
+        self.assertEqual([redrive("--dry-run"), redrive(), redrive()], [2, 2, 0])
+        self.produce(self.dead, [letter(None), letter("a"), letter("x", group="other"), letter("forged"),
+                                 letter("a", topic=self.dead)])
+        self.assert_fails(self.cluster.cli("group", "redrive", self.name), "differs from the original")
+        self.assertEqual(self.values(self.name), list("ababa"))
+        self.assert_fails(self.cluster.cli("group", "redrive", self.name, "--trust-copies"), "name no partition")
+        self.assertEqual([redrive("--skip-invalid"), redrive()], [0, 0])
+        self.assertEqual(self.values(self.name), [*"ababa", "forged"])
+
+    def test_an_unusable_topic_for_dead_letters(self):
+        setting = "config", "set", "--group", self.name, f"errors.deadletterqueue.topic.name={self.dead}"
+        self.assertIn("does not exist", self.cluster.cli(*setting).stderr)
+        self.must("topic", "create", self.name, self.dead)
+        advice = self.cluster.cli(*setting).stderr.partition("Run: conclave ")[2].split()
+        self.must("produce", self.name, stdin="a\n")
+        self.consume("--count", 1, "--exec", "exit 65")
+        wait_until(lambda: "cannot be written (1 waiting)" in self.must("group", "describe", self.name), "the problem shows")
+        self.must(*advice)
+        self.assertEqual(self.cluster.cli(*setting).stderr, "")
+        self.expect(dead_letters=1, dead_letter_problem="")
+
+    def test_permissions(self):
+        config = self.cluster.add_user("ada")
+        self.create("a")
+        for text, acl in (("GROUP_AUTHORIZATION", ("read", "--group", self.name)),
+                          ("TOPIC_AUTHORIZATION", ("read", "--topic", self.name)),
+                          ("dead letters", ("write", "--topic", self.dead))):
+            with self.assertRaisesRegex(AuthorizationError, text):
+                Worker(None, self.name, [self.name], config=config).run(print)
+            self.assert_fails(self.consume("--client-config", config), "AUTHORIZATION_FAILED")
+            self.must("acl", "add", "--user", "ada", "--operation", *acl)
+            # The creation of a topic waits until both brokers have the ACL.
+            self.must("topic", "create", f"barrier-{time.monotonic_ns()}", "--partitions", 2)
+        self.assertEqual(self.consume("--client-config", config, "--count", 1, "--exec", "exit 65").returncode, 0)
+        self.expect(dead_letters=1)
+
+    def test_a_consumer_group_has_the_name(self):
+        self.create("a")
+        self.must("consume", self.name, "--group", self.name, "--from-beginning", "--count", 1)
+        self.assert_fails(self.consume(), "cannot join share group")
+
+    # --- Python
+
+    def test_the_example_of_the_documentation(self):
+        with open(runfile("docs/queues.md"), encoding="utf-8") as page:
+            commands = page.read().partition("```sh\n")[2].partition("```")[0]
+        environment = {**os.environ, "PYTHONPATH": installed_package.PACKAGE,
+                       "PATH": f"{os.path.dirname(CONCLAVE)}:{os.environ['PATH']}"}
+        subprocess.run(["sh", "-ec", commands], env=environment, check=True, timeout=TIMEOUT_S)
+        process = self.start_process(sys.executable, runfile("docs/examples/worker.py"), self.cluster.bootstrap,
+                                     env=environment, stderr=subprocess.PIPE)
+        self.assertEqual(process.stdout.readline(), "sent to ada@example.com\n")
+        self.name = "mailers"
+        self.expect(accepted=1, dead_letters=2)
+        process.send_signal(signal.SIGINT)
+        self.assertIn("attempt 3 at offset 2 of mail-0 has failed", process.communicate(timeout=TIMEOUT_S)[1])
+        self.assertEqual(self.described()["members"], [])
+
+    def test_a_slow_job_keeps_its_lock_and_holds_back_no_other(self):
+        self.create("abcdefgh", "share.record.lock.duration.ms=3s", partitions=4)
+        begun, may_end, times = threading.Event(), threading.Event(), []
+
+        def retry_once(job):
+            times.append(time.monotonic())
+            if len(times) == 1:
+                raise Release(delay=4)
+        slow = self.start_worker(lambda _: (begun.set(), may_end.wait(TIMEOUT_S)), prefetch=10)
+        self.assertTrue(begun.wait(TIMEOUT_S))
+        fast = self.start_worker(retry_once)
+        wait_until(lambda: len(fast) == 8, "the other jobs are done")
+        self.assertGreaterEqual(times[-1] - times[0], 4)
+        may_end.set()
+        wait_until(lambda: slow, "the slow job is done")
+        self.assertCountEqual([(it.outcome, it.job.delivery_count, it.error) for it in slow + fast],
+                              [("accept", 1, None)] * 7 + [("release", 1, None), ("accept", 2, None)])
+
+    def test_a_new_password_does_not_end_a_lock(self):
+        config = self.cluster.add_user("bob", "--operation", "all", "--topic-prefix", self.name, "--group", self.name)
+        self.create("a")
+
+        def set_password(_):
+            # The same password gets a new salt, which ends the logins of open streams.
+            with open(os.path.join(self.cluster.dir, "bob.password"), encoding="utf-8") as file:
+                self.must("user", "passwd", "bob", stdin=file.read())
+            wait_until(lambda: "LOGIN_EXPIRED" in str(logs.output), "the stream has ended")
+        with self.assertLogs("conclave", "DEBUG") as logs:
+            results = self.start_worker(set_password, config=config)
+            wait_until(lambda: results, "the job is done")
+        self.assertEqual([(it.outcome, it.error) for it in results], [("accept", None)])
+
+    def test_new_topics_and_partitions(self):
+        with self.assertLogs("conclave") as logs:
+            both = threading.Barrier(2, timeout=TIMEOUT_S)
+            results = self.start_worker(lambda _: both.wait(), concurrency=2)
+            wait_until(lambda: "does not exist" in str(logs.output), "the worker warns")
+        self.create("a")
+        wait_until(lambda: both.n_waiting, "the first job runs")
+        self.admin.create_partitions(self.name, 2)
+        self.produce(self.name, [{"value": "b", "partition": 1}])
+        wait_until(lambda: len(results) == 2, "both jobs are done")
+        self.expect(accepted=2)
+
+    def test_cancelled_coroutines_return_their_jobs(self):
+        self.create("abc")
+
+        async def main():
+            everybody = asyncio.Barrier(4)
+
+            async def handle(job):
+                await everybody.wait()
+                if job.value == b"a":
+                    await asyncio.Event().wait()
+            results = asyncio.Queue()
+            worker = aio.Worker(None, self.name, [self.name], concurrency=3, on_result=results.put)
+            running = asyncio.create_task(worker.run(handle))
+            await everybody.wait()
+            self.assertEqual([(await results.get()).error for _ in "bc"], [None, None])
+            running.cancel()
+            with self.assertRaises(asyncio.CancelledError):
+                await running
+        asyncio.run(asyncio.wait_for(main(), TIMEOUT_S))
+        self.assertEqual(self.consume("--count", 1, "--exec", "cat; echo $CONCLAVE_JOB_DELIVERY_COUNT").stdout, "a1\n")
+
+
+if __name__ == "__main__":
+    test_main.main(__name__)
