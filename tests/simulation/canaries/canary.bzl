@@ -40,7 +40,7 @@ def canary(name, source, caught_by, first_seed = 1, needs = [], size = "medium")
       first_seed: the seed to try first; the next ones follow. Set it to the seed that the test prints,
         if the search takes long. A change of the simulation or of a protocol may make it outdated.
       needs: the features of a seed that help to detect the bug; Swarm::Features() lists them. The
-        search skips the seeds without them. A run has a bucket only if "bucket" is among them.
+        search skips the seeds without them. A run has a bucket or a queue only if it is among them.
       size: the size of the test. A bug that only few seeds detect needs "large".
     """
     _faulty_library(name, source, [":canary_main"])

@@ -33,9 +33,10 @@ TEST(Canary, IsDetectedByTheExpectedInvariant) {
     if (!has_link && !SwarmOf(seed).Has(g_needs)) continue;
     ++tried;
     const RunResult result =
-        has_link
-            ? link_sim::RunSeed(seed)
-            : RunSeed({.seed = seed, .may_have_bucket = std::ranges::count(g_needs, "bucket") > 0});
+        has_link ? link_sim::RunSeed(seed)
+                 : RunSeed({.seed = seed,
+                            .may_have_bucket = std::ranges::count(g_needs, "bucket") > 0,
+                            .may_have_queue = std::ranges::count(g_needs, "queue") > 0});
     if (result.violation.empty()) continue;
     if (result.violation.find(g_caught_by) != std::string::npos) {
       std::cout << g_canary << " is caught by seed " << seed << ", after " << others

@@ -29,6 +29,7 @@
 #include "tests/simulation/cluster/offsets_workload.h"
 #include "tests/simulation/cluster/order_workload.h"
 #include "tests/simulation/cluster/producer_workload.h"
+#include "tests/simulation/cluster/queues/queue_workload.h"
 #include "tests/simulation/cluster/reassignment_workload.h"
 #include "tests/simulation/cluster/recorder.h"
 #include "tests/simulation/cluster/removal_workload.h"
@@ -78,6 +79,9 @@ class Run : private control_sim::ControlPlane::Observer {
     if (created.empty() && swarm_.checks_order)
       created = cluster_.CreateTopic(OrderWorkload::kTopic, OrderWorkload::kPartitions, 3);
     if (created.empty() && swarm_.has_transactions) created = CreateTransactionTopics();
+    if (created.empty() && swarm_.has_queue)
+      created =
+          cluster_.CreateTopic(QueueLedger::kDeadLetters, 1, 3, {{kDeadLettersEnable, "true"}});
     if (!created.empty()) {
       cluster_.Break(created);
     } else {
@@ -107,6 +111,7 @@ class Run : private control_sim::ControlPlane::Observer {
       if (swarm_.has_bucket) StartBucket();
       cluster_.RunFor(swarm_.faults_for);
       if (bucket_) bucket_->End();
+      if (queue_) queue_->End();
       if (undeletes_) undeletes_->End();
       settings.End();
       directories.End();
@@ -128,6 +133,7 @@ class Run : private control_sim::ControlPlane::Observer {
  private:
   static Swarm Draw(const RunOptions& options) {
     Swarm swarm = Swarm::Draw(Random(options.seed).Fork("swarm"), options.may_have_bucket);
+    swarm.has_queue &= options.may_have_queue;
     if (options.sends_a_second > 0) swarm.KeepOneProducer(options.sends_a_second);
     return swarm;
   }
@@ -215,8 +221,17 @@ class Run : private control_sim::ControlPlane::Observer {
     }
     if (swarm_.checks_order) order_.emplace(cluster_, random_.Fork("order"), result_.coverage);
     if (swarm_.has_transactions) StartTransactions();
+    if (swarm_.has_queue) StartQueue();
     if (swarm_.admin) cluster_.plane().admin().Start(swarm_.between_admin_requests);
     if (!swarm_.changelog_settings.empty()) StartCompaction();
+  }
+
+  void StartQueue() {
+    queue_
+        .emplace(cluster_, random_.Fork("queue"), result_.coverage, kTopic, swarm_.partitions,
+                 transactions_ ? &transactions_->ledger() : nullptr)
+        .Begin();
+    for (const std::string& name : queue_->Names()) clients_.push_back(name);
   }
 
   void StartBucket() {
@@ -463,7 +478,7 @@ class Run : private control_sim::ControlPlane::Observer {
             kReadWithin, "the group has not read and committed everything, and nothing more",
             [&] { return group_ == nullptr || group_->IsAtEnd(); },
             [&] { return group_ == nullptr ? 0 : group_->Committed(); }) &&
-        (!bucket_ || bucket_->CheckFinal()) &&
+        (!queue_ || queue_->CheckFinal()) && (!bucket_ || bucket_->CheckFinal()) &&
         // A session that a fault has broken may have ended only now.
         AwaitNowAndThen(kWholeWithin, "not whole at the end", [&] { return IsAllCommitted(); });
     if (!quiet) return cluster_.plane().WriteTrace(cluster_.WhyNotWhole(kTopic));
@@ -586,6 +601,7 @@ class Run : private control_sim::ControlPlane::Observer {
   std::optional<TransactionWorkload> transactions_;
   std::optional<ReassignmentWorkload> transaction_moves_;
   std::optional<RemovalWorkload> transaction_removals_;
+  std::optional<QueueWorkload> queue_;
   std::vector<std::string> clients_;
 };
 

@@ -20,6 +20,8 @@ struct RunOptions {
   int sends_a_second = 0;
   // A bucket changes the whole run. Set this to false for a seed that has found a bug without one.
   bool may_have_bucket = true;
+  // The same holds for a share group.
+  bool may_have_queue = true;
 };
 
 struct RunResult {

@@ -52,6 +52,9 @@ constexpr std::pair<const char*, uint64_t> kFloors[] = {
     {"records copied exactly once", 200},
     {"bytes read from the bucket", 10'000},
     {"uploaded segments given up", 100},
+    {"jobs finished by workers", 3'000},
+    {"jobs finished by Kafka members", 100},
+    {"dead letters", 100},
     // Faults of processes and disks.
     {"broker crashes", 60},
     {"leader crashes", 38},
@@ -158,7 +161,9 @@ TEST(ClusterRegression, SeedsThatHaveFoundBugs) {
   for (const uint64_t seed :
        {1266988293013, 1266988294454, 1266988294688, 1266988294842, 1266988295275, 2876832128414,
         272906590559, 272906591024, 791346452623, 574249416404, 3664246471185}) {
-    EXPECT_EQ(RunSeed({.seed = seed, .may_have_bucket = false}).violation, "") << seed;
+    EXPECT_EQ(RunSeed({.seed = seed, .may_have_bucket = false, .may_have_queue = false}).violation,
+              "")
+        << seed;
   }
 }
 

@@ -163,6 +163,7 @@ Swarm Swarm::Draw(Random random, bool may_have_bucket) {
   DrawBalance(random.Fork("balancer"), swarm);
   swarm.changes_settings = random.Fork("settings").Chance(0.25);
   swarm.undeletes = random.Fork("undelete").Chance(0.3);
+  swarm.has_queue = random.Fork("queue").Chance(0.25);
   swarm.has_bucket = may_have_bucket && random.Fork("bucket").Chance(0.25);
   if (swarm.has_bucket && !swarm.retention)
     swarm.cluster.retention_check_interval =
@@ -196,6 +197,7 @@ std::map<std::string, bool> Swarm::Features() const {
       {"no_journal", cluster.journal_file_bytes == 0},
       {"one_shard", cluster.max_shards == 1},
       {"order", checks_order},
+      {"queue", has_queue},
       {"quorum_changes", changes_quorum},
       {"racks", cluster.racks > 0},
       {"real_levels", upgrades && new_release == ThisRelease()},
@@ -233,6 +235,7 @@ bool Swarm::Has(const std::vector<std::string>& features) const {
 
 void Swarm::KeepOneProducer(int sends_a_second) {
   producers = 1;
+  has_queue = false;
   // A tenth of the sends are bursts of 2 to 20 records.
   between_sends = Duration::Nanoseconds(2'000'000'000 / sends_a_second);
   offsets = admin = upgrades = checks_order = changes_quorum = has_lasting_fault = false;

@@ -64,6 +64,8 @@ struct Swarm {
   bool undeletes = false;
   // Whether the cluster gets a bucket and tiered topics; see BucketWorkload.
   bool has_bucket = false;
+  // Whether a share group reads the topics; see QueueWorkload.
+  bool has_queue = false;
   // Whether an administrator creates and deletes other topics.
   bool admin = false;
   Duration between_admin_requests;

@@ -35,6 +35,7 @@ class TransactionWorkload {
 
   // The machines of the clients, for faults of the network.
   std::vector<std::string> Names();
+  const TransactionLedger& ledger() const { return context_.ledger; }
   // Call this when the faults have ended.
   void Calm();
   // Checks that every producer still commits. Then kills all of them, and checks that their
