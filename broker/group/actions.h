@@ -10,6 +10,7 @@
 #include "broker/group/records.h"
 #include "broker/group/types.h"
 #include "conclave/v1/group.pb.h"
+#include "conclave/v1/share.pb.h"
 #include "conclave/v1/transaction.pb.h"
 
 // The actions that a GroupCoordinator requests from its driver. The driver must execute them in
@@ -40,7 +41,10 @@ struct Reply {
                    v1::DescribeGroupsResponse, v1::ListGroupsResponse, v1::DeleteGroupResponse,
                    v1::DeleteOffsetsResponse, v1::ConsumerHeartbeatResponse, v1::JoinGroupResponse,
                    v1::SyncGroupResponse, v1::ClassicHeartbeatResponse, v1::LeaveGroupResponse,
-                   v1::EndGroupTransactionResponse, v1::CopyOffsetsResponse>;
+                   v1::EndGroupTransactionResponse, v1::CopyOffsetsResponse,
+                   v1::ShareHeartbeatResponse, v1::DescribeShareOffsetsResponse,
+                   v1::ResetShareOffsetsResponse, v1::DeleteShareOffsetsResponse,
+                   v1::ClaimShareProgressResponse, v1::StoreShareProgressResponse>;
   RequestId request;
   absl::Status status;
   Response response;

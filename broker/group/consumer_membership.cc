@@ -11,6 +11,7 @@
 #include "broker/group/names.h"
 #include "broker/group/partition_protos.h"
 #include "broker/group/rebalance.h"
+#include "broker/group/shares/share_checks.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/types/time.h"
@@ -79,6 +80,7 @@ absl::Status ConsumerMembership::Join(StreamId stream, const v1::MemberMessage& 
   ASSIGN_OR_RETURN(auto description, Describe(message, nullptr));
   description.polls = stream >= kFirstPollStream;
   const std::string& group = message.group();
+  RETURN_IF_ERROR(CheckIsNoShareGroup(runtime_, group, v1::INCONSISTENT_GROUP_PROTOCOL));
   if (members_.AreClassic(group))
     RETURN_IF_ERROR(members_.classic()->ConvertToConsumer(group, message.instance_id(), now));
   const std::string id =

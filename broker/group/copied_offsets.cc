@@ -13,6 +13,7 @@
 #include "broker/group/records.h"
 #include "broker/group/rewound_offsets.h"
 #include "broker/group/runtime_types.h"
+#include "broker/group/shares/share_checks.h"
 #include "broker/group/topic_view.h"
 #include "broker/group/types.h"
 #include "common/base/error/error.h"
@@ -73,8 +74,9 @@ bool HasOwnOffsets(const GroupRuntime& runtime, const v1::CopyOffsetsRequest& co
 void StoreCopiedOffsets(GroupRuntime& runtime, const PresentMembers& members, RequestId request,
                         const v1::CopyOffsetsRequest& copy, Now now) {
   if (!runtime.AcceptRequest(request, now)) return;
-  if (absl::Status valid = CheckGroupId(copy.group()); !valid.ok())
-    return runtime.Refuse(request, valid);
+  absl::Status valid = CheckGroupId(copy.group());
+  valid.Update(CheckIsNoShareGroup(runtime, copy.group(), v1::INCONSISTENT_GROUP_PROTOCOL));
+  if (!valid.ok()) return runtime.Refuse(request, valid);
   // A source could otherwise fill the memory by listing other groups in each round.
   constexpr size_t kMaxGroupsOfCoordinator = 5000;
   if (runtime.speculative().groups().size() >= kMaxGroupsOfCoordinator &&

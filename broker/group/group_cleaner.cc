@@ -11,8 +11,12 @@
 #include "broker/group/partition_protos.h"
 #include "broker/group/pending_offsets.h"
 #include "broker/group/records.h"
+#include "broker/group/shares/progress_writes.h"
+#include "broker/group/shares/share_checks.h"
+#include "broker/group/shares/share_records.h"
 #include "broker/group/topic_view.h"
 #include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 #include "common/base/types/ids.h"
 
 namespace conclave::group {
@@ -29,6 +33,10 @@ bool HasExpired(const Group& group, Duration retention, WallTime now) {
   const auto is_old = [&](WallTime time) {
     return now.unix_millis() - time.unix_millis() >= retention.milliseconds();
   };
+  // A share group that lost its progress would skip the records that wait for it.
+  if (group.share)
+    return group.MemberCount() == 0 && group.share->partitions.empty() &&
+           is_old(group.share->changed_at);
   if (!group.pending.empty()) return false;
   if (group.MemberCount() > 0 || !group.empty_since || !is_old(*group.empty_since)) return false;
   // Commits update `empty_since` only once a minute. The retention may be shorter, so the age of
@@ -84,7 +92,8 @@ void GroupCleaner::DeleteGroup(RequestId request, const v1::DeleteGroupRequest& 
   const Group* group = runtime_.speculative().Find(asked.group());
   if (group == nullptr) return runtime_.Refuse(request, UnknownGroup(asked.group()));
   v1::DeleteGroupResponse response;
-  response.set_offsets(static_cast<int32_t>(group->offsets.size()));
+  response.set_offsets(
+      static_cast<int32_t>(group->share ? group->share->partitions.size() : group->offsets.size()));
   std::vector<Deferred> then;
   then.push_back(Reply{request, absl::OkStatus(), std::move(response)});
   RemoveGroup(asked.group(), std::move(then), now);
@@ -100,7 +109,9 @@ size_t GroupCleaner::RemoveGroup(const std::string& group, std::vector<Deferred>
   const Group* rest = runtime_.speculative().Find(group);
   if (rest != nullptr && rest->type() == GroupType::kClassic)
     writer.Put(GenerationTombstone(group));
-  writer.Put(GroupTombstone(group));
+  const bool is_share_group = runtime_.speculative().FindShareGroup(group) != nullptr;
+  DropProgress(writer, group, [](const PartitionId&) { return true; });
+  writer.Put(is_share_group ? ShareGroupTombstone(group) : GroupTombstone(group));
   runtime_.Finish(writer, std::move(then), now);
   return partitions.size();
 }
@@ -131,6 +142,7 @@ void GroupCleaner::DeleteOffsets(RequestId request, const v1::DeleteOffsetsReque
 
 absl::StatusOr<PartitionSet> GroupCleaner::OffsetsToDelete(
     const v1::DeleteOffsetsRequest& asked, v1::DeleteOffsetsResponse& response) const {
+  RETURN_IF_ERROR(CheckIsNoShareGroup(runtime_, asked.group(), v1::GROUP_ID_NOT_FOUND));
   const auto is_unnamed = [](const auto& t) { return t.topic().empty() && t.topic_id().empty(); };
   if (asked.topics().empty() || std::ranges::any_of(asked.topics(), is_unnamed) ||
       static_cast<size_t>(asked.topics_size()) > runtime_.config().max_items_per_request) {

@@ -9,6 +9,7 @@
 #include "broker/group/pending_offsets.h"
 #include "broker/group/rebalance.h"
 #include "broker/group/rewound_offsets.h"
+#include "broker/group/shares/truncated_progress.h"
 #include "common/base/types/uuid.h"
 
 namespace conclave::group {
@@ -26,6 +27,15 @@ bool Subscribes(const Group& group, const std::set<std::string>& topics) {
   }
   return std::ranges::any_of(patterns,
                              [&](const auto& pattern) { return MatchesAnyTopic(pattern, topics); });
+}
+
+bool Subscribes(const ShareGroup& group, const std::set<std::string>& topics) {
+  for (const auto& [id, member] : group.members) {
+    for (const std::string& topic : topics) {
+      if (member.subscription->topics.contains(topic)) return true;
+    }
+  }
+  return false;
 }
 
 }  // namespace
@@ -50,6 +60,7 @@ void GroupCoordinator::Load(GroupImage groups, Offset epoch_start, Now now) {
 
 void GroupCoordinator::OnActivated(Now now) {
   sessions_.Activate(now);
+  share_members_.SyncSessions(now);
   if (members_.classic() != nullptr) members_.classic()->Activate(now);
   UpdateAllGroups(now);
   cleaner_.ExpireGroups(now);
@@ -73,6 +84,11 @@ void GroupCoordinator::FetchOffsets(RequestId request, const v1::FetchOffsetsReq
 void GroupCoordinator::DescribeGroups(RequestId request, const v1::DescribeGroupsRequest& describe,
                                       Now now) {
   if (AcceptRequest(request, now)) StartRead({request, describe});
+}
+
+void GroupCoordinator::DescribeShareOffsets(RequestId request,
+                                            const v1::DescribeShareOffsetsRequest& asked, Now now) {
+  if (AcceptRequest(request, now)) StartRead({request, asked});
 }
 
 void GroupCoordinator::ListGroups(RequestId request, const v1::ListGroupsRequest& list) {
@@ -133,6 +149,7 @@ void GroupCoordinator::OnCommitted(AppendTicket ticket, Now now) {
 void GroupCoordinator::OnUndone(AppendTicket ticket, std::vector<Deferred> undone,
                                 const absl::Status& why, Now now) {
   sessions_.Sync(now, why);
+  share_members_.SyncSessions(now);
   for (Deferred& deferred : undone) Fail(std::move(deferred), why, now);
   if (members_.classic() != nullptr) members_.classic()->AppendFailed(ticket, why, now);
   next_group_update_ = now.mono + kUpdateRetryDelay;
@@ -159,6 +176,11 @@ void GroupCoordinator::TopicsChanged(const std::vector<TopicChange>& changes,
   std::vector<std::string> groups;
   for (const auto& [name, group] : speculative().groups()) groups.push_back(name);
   for (const std::string& group : groups) {
+    if (const ShareGroup* shared = speculative().FindShareGroup(group)) {
+      if (Subscribes(*shared, changed)) share_members_.FollowTopics(group, now);
+      if (any_linked || any_deleted) AdaptProgressToTopics(*this, group, purged_topics_, now);
+      continue;
+    }
     // A rewind raises a leader epoch, so its topic is among the changes.
     if (any_linked) LowerRewoundOffsets(*this, members_, group, now);
     if (Subscribes(*speculative().Find(group), changed)) {
@@ -182,6 +204,11 @@ void GroupCoordinator::UpdateAllGroups(Now now) {
   std::vector<std::string> groups;
   for (const auto& [name, group] : speculative().groups()) groups.push_back(name);
   for (const std::string& group : groups) {
+    if (IsShareGroup(group)) {
+      share_members_.FollowTopics(group, now);
+      AdaptProgressToTopics(*this, group, purged_topics_, now);
+      continue;
+    }
     restored_offsets_.Store(*this, members_, group, now);
     LowerRewoundOffsets(*this, members_, group, now);
     FollowDeletedTopics(*this, members_, group, now);
@@ -227,6 +254,8 @@ void GroupCoordinator::ForgetPurgedTopics() {
     for (const auto& [name, group] : image->groups()) {
       for (const auto& [partition, offset] : group.offsets) keep(partition.topic);
       for (const auto& [key, pending] : group.pending) keep(key.first.topic);
+      if (!group.share) continue;
+      for (const auto& [partition, progress] : group.share->partitions) keep(partition.topic);
     }
   }
   purged_topics_ = std::move(needed);
@@ -238,6 +267,7 @@ void GroupCoordinator::OnTick(Now now) {
   for (const auto& [group, reasons] : sessions_.FindExpired(now))
     RemoveMembers(group, reasons, now);
   if (members_.classic() != nullptr) members_.classic()->Tick(now);
+  share_members_.Tick(now);
   if (next_group_update_ <= now.mono) UpdateAllGroups(now);
   if (cleaner_.next_expiry_check() <= now.mono) cleaner_.ExpireGroups(now);
   ScheduleTick(next_group_update_);

@@ -23,11 +23,15 @@
 #include "broker/group/present_members.h"
 #include "broker/group/restored_offsets.h"
 #include "broker/group/runtime_types.h"
+#include "broker/group/shares/progress_store.h"
+#include "broker/group/shares/share_membership.h"
+#include "broker/group/shares/share_offsets.h"
 #include "broker/group/topic_view.h"
 #include "common/base/random/random.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
 #include "conclave/v1/group.pb.h"
+#include "conclave/v1/share.pb.h"
 
 namespace conclave::group {
 
@@ -105,6 +109,25 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
     commits_.EndTransaction(request, end, now);
   }
 
+  void ShareHeartbeat(RequestId request, const v1::ShareHeartbeatRequest& asked, Now now) {
+    share_members_.Heartbeat(request, asked, now);
+  }
+  void ClaimShareProgress(RequestId request, const v1::ClaimShareProgressRequest& asked, Now now) {
+    progress_.Claim(request, asked, now);
+  }
+  void StoreShareProgress(RequestId request, const v1::StoreShareProgressRequest& asked, Now now) {
+    progress_.Store(request, asked, now);
+  }
+  void ResetShareOffsets(RequestId request, const v1::ResetShareOffsetsRequest& asked, Now now) {
+    share_offsets_.Reset(request, asked, now);
+  }
+  void DeleteShareOffsets(RequestId request, const v1::DeleteShareOffsetsRequest& asked, Now now) {
+    share_offsets_.Delete(request, asked, now);
+  }
+  // Answers with DescribeStoredProgress(). The driver must add what only the leaders know.
+  void DescribeShareOffsets(RequestId request, const v1::DescribeShareOffsetsRequest& asked,
+                            Now now);
+
   // Reports the result of a VerifyTransaction action.
   void TransactionVerified(RequestId request,
                            const absl::StatusOr<v1::VerifyTransactionResponse>& result, Now now) {
@@ -136,6 +159,7 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
                                      Now now) override;
   void RemoveMembers(const std::string& group, const std::map<std::string, std::string>& reasons,
                      Now now) override {
+    if (IsShareGroup(group)) return share_members_.RemoveMembers(group, reasons, now);
     consumers_.RemoveMembers(group, reasons, now);
   }
   void ScheduleTick(MonotonicTime at) override { CoordinatorRuntime::ScheduleTick(at); }
@@ -158,6 +182,9 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
   void UpdateAllGroups(Now now);
   void ForgetPurgedTopics();
   void UpdateGroup(const std::string& group, Now now);
+  bool IsShareGroup(const std::string& group) const {
+    return speculative().FindShareGroup(group) != nullptr;
+  }
 
   CoordinatorConfig config_;
   Random random_;
@@ -172,6 +199,9 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
   OffsetCommits commits_{*this, members_, sessions_};
   GroupReader reader_{*this, members_, sessions_};
   GroupCleaner cleaner_{*this, members_};
+  ShareMembership share_members_{*this, members_};
+  ProgressStore progress_{*this, random_.Fork("claims")};
+  ShareOffsets share_offsets_{*this, members_};
 
   // When to update all groups again after an append has failed.
   MonotonicTime next_group_update_ = MonotonicTime::Never();

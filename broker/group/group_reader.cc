@@ -12,6 +12,7 @@
 #include "broker/group/pending_offsets.h"
 #include "broker/group/rebalance.h"
 #include "broker/group/records.h"
+#include "broker/group/shares/share_descriptions.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/types/ids.h"
@@ -29,6 +30,7 @@ template <class Summary>
 void Summarize(const Group& group, Summary& out) {
   out.set_state(StateOf(group));
   switch (group.type()) {
+    case GroupType::kShare:  // share_descriptions.h describes these groups.
     case GroupType::kOffsetsOnly:
       break;
     case GroupType::kClassic:
@@ -68,6 +70,10 @@ Reply GroupReader::ReplyTo(const RuntimeTypes::Read& read) const {
     v1::FetchOffsetsResponse response = OffsetsOf(*fetch);
     if (fetch->require_stable()) MarkUnstable(*fetch, response);
     reply.response = std::move(response);
+    return reply;
+  }
+  if (const auto* describe = std::get_if<v1::DescribeShareOffsetsRequest>(&read.what)) {
+    reply.response = DescribeStoredProgress(runtime_.committed(), runtime_.topics(), *describe);
     return reply;
   }
   v1::DescribeGroupsResponse response;
@@ -166,6 +172,8 @@ v1::GroupDescription GroupReader::DescriptionOf(const std::string& name) const {
   } else if (group == nullptr) {
     *out.mutable_error() = ErrorFromStatus(UnknownGroup(name));
     return out;
+  } else if (group->share) {
+    DescribeShareGroup(*group->share, runtime_.topics(), out);
   } else {
     Summarize(*group, out);
     out.set_epoch(group->type() == GroupType::kClassic ? group->classic->number
@@ -200,6 +208,8 @@ v1::ListGroupsResponse GroupReader::ListGroups(const v1::ListGroupsRequest& list
     listing.set_group(name);
     if (members_.AreClassic(name)) {
       members_.classic()->List(name, listing);
+    } else if (group->share) {
+      ListShareGroup(*group->share, runtime_.topics(), list.with_offsets(), listing);
     } else {
       Summarize(*group, listing);
       listing.set_members(static_cast<int32_t>(group->members.size()));

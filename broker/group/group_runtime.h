@@ -53,8 +53,8 @@ class GroupRuntime {
   // Works like Write(), but defers any kind of action, and does not restart the timeouts of calls.
   virtual std::optional<AppendTicket> Finish(RecordWriter& writer, std::vector<Deferred> then,
                                              Now now) = 0;
-  // Removes members of a group of type `consumer`. `reasons` has the reason for each member id. An
-  // empty reason means that the member has left by itself.
+  // Removes members of a group of type `consumer` or `share`. `reasons` has the reason for each
+  // member id. An empty reason means that the member has left by itself.
   virtual void RemoveMembers(const std::string& group,
                              const std::map<std::string, std::string>& reasons, Now now) = 0;
 

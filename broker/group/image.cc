@@ -5,9 +5,20 @@
 #include <iterator>
 #include <utility>
 
+#include "broker/group/shares/share_records.h"
 #include "common/base/error/status_macros.h"
 
 namespace conclave::group {
+namespace {
+
+void RemoveIncompleteParts(ShareGroup& group) {
+  std::erase_if(group.members, [](const auto& entry) { return !entry.second.subscription; });
+  std::erase_if(group.partitions, [](const auto& entry) { return !entry.second.has_head(); });
+  group.ranges = 0;
+  for (const auto& [id, stored] : group.partitions) group.ranges += stored.ranges();
+}
+
+}  // namespace
 
 PartitionSet Member::Assigned() const {
   PartitionSet assigned;
@@ -65,8 +76,21 @@ absl::Status GroupImage::ApplyOffset(const RecordName& name,
   return absl::OkStatus();
 }
 
+absl::Status GroupImage::ApplyToShareGroup(const RecordName& name,
+                                           std::optional<std::string_view> value) {
+  std::optional<ShareGroup>& group = groups_[name.group].share;
+  if (!group) group.emplace();
+  absl::Status applied = ApplyShareRecord(name, value, *group);
+  if (*group == ShareGroup()) {
+    group.reset();
+    RemoveIfEmpty(name.group);
+  }
+  return applied;
+}
+
 absl::Status GroupImage::Apply(std::string_view key, std::optional<std::string_view> value) {
   ASSIGN_OR_RETURN(const auto name, ParseRecordKey(key));
+  if (name.IsOfShareGroup()) return ApplyToShareGroup(name, value);
   if (name.kind == RecordKind::kOffset || name.kind == RecordKind::kPending)
     return ApplyOffset(name, value);
   absl::Status parsed;
@@ -134,6 +158,9 @@ void GroupImage::RemoveIncomplete() {
     for (auto member = members.begin(); member != members.end();) {
       member = member->second.description ? std::next(member) : members.erase(member);
     }
+    std::optional<ShareGroup>& share = group->second.share;
+    if (share) RemoveIncompleteParts(*share);
+    if (share == ShareGroup()) share.reset();
     group = group->second == Group() ? groups_.erase(group) : std::next(group);
   }
 }
@@ -148,6 +175,19 @@ const Member* GroupImage::FindMember(const std::string& group, const std::string
   if (found == nullptr) return nullptr;
   const auto it = found->members.find(member);
   return it == found->members.end() ? nullptr : &it->second;
+}
+
+const ShareGroup* GroupImage::FindShareGroup(const std::string& group) const {
+  const Group* found = Find(group);
+  return found == nullptr || !found->share ? nullptr : &*found->share;
+}
+
+const StoredProgress* GroupImage::FindProgress(const std::string& group,
+                                               const PartitionId& id) const {
+  const ShareGroup* found = FindShareGroup(group);
+  if (found == nullptr) return nullptr;
+  const auto it = found->partitions.find(id);
+  return it == found->partitions.end() ? nullptr : &it->second;
 }
 
 void GroupImage::RemoveIfEmpty(const std::string& group) {

@@ -11,6 +11,8 @@
 #include "broker/group/assignor.h"
 #include "broker/group/classic_generation.h"
 #include "broker/group/records.h"
+#include "broker/group/shares/share_group.h"
+#include "broker/group/shares/stored_progress.h"
 #include "broker/group/types.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
@@ -50,11 +52,13 @@ struct Member {
   friend bool operator==(const Member&, const Member&) = default;
 };
 
-// The protocol that the members of a group use, or used last. An empty group can change its type.
+// The protocol that the members of a group use, or used last. An empty group can change its type,
+// but not from or to kShare.
 enum class GroupType {
   kOffsetsOnly,  // Clients have committed offsets without joining the group.
   kConsumer,     // The coordinator assigns the partitions (KIP-848).
   kClassic,      // One of the members assigns the partitions.
+  kShare,        // Several members read the same partition (KIP-932).
 };
 
 struct Group {
@@ -69,21 +73,27 @@ struct Group {
   std::map<PendingKey, PendingOffset> pending;
   // The last generation if this is a classic group. `members` is empty then.
   std::optional<ClassicGeneration> classic;
+  // The state of a share group. All other fields are empty then.
+  std::optional<ShareGroup> share;
 
   // The type is not stored; it follows from the records of the group.
   GroupType type() const {
+    if (share) return GroupType::kShare;
     if (classic) return GroupType::kClassic;
     return epoch > GroupEpoch(0) ? GroupType::kConsumer : GroupType::kOffsetsOnly;
   }
   // Returns the number of stored members, whatever the type of the group is.
-  size_t MemberCount() const { return members.size() + (classic ? classic->members.size() : 0); }
+  size_t MemberCount() const {
+    return members.size() + (classic ? classic->members.size() : 0) +
+           (share ? share->members.size() : 0);
+  }
   // Returns the id of the member in `members` that has this instance id; nullptr if there is none.
   const std::string* FindInstance(const std::string& instance_id) const;
   bool IsStable() const;
   friend bool operator==(const Group&, const Group&) = default;
 };
 
-// The consumer groups of one partition of __consumer_offsets, built from the records of that
+// The groups of one partition of __consumer_offsets, built from the records of that
 // partition. The class is a value type; copying takes time in proportion to its size.
 class GroupImage {
  public:
@@ -100,15 +110,18 @@ class GroupImage {
   void RemoveIncomplete();
 
   const std::map<std::string, Group>& groups() const { return groups_; }
-  // Return nullptr if there is no such group or member. The pointers are valid until the image
-  // changes.
+  // Return nullptr if there is no such group, member or progress. The pointers are valid until the
+  // image changes.
   const Group* Find(const std::string& group) const;
   const Member* FindMember(const std::string& group, const std::string& member) const;
+  const ShareGroup* FindShareGroup(const std::string& group) const;
+  const StoredProgress* FindProgress(const std::string& group, const PartitionId& id) const;
 
   friend bool operator==(const GroupImage&, const GroupImage&) = default;
 
  private:
   absl::Status ApplyOffset(const RecordName& name, std::optional<std::string_view> value);
+  absl::Status ApplyToShareGroup(const RecordName& name, std::optional<std::string_view> value);
   void RemoveIfEmpty(const std::string& group);
 
   std::map<std::string, Group> groups_;

@@ -12,6 +12,7 @@
 #include "broker/group/records.h"
 #include "broker/group/rewound_offsets.h"
 #include "broker/group/runtime_types.h"
+#include "broker/group/shares/share_checks.h"
 #include "broker/group/topic_view.h"
 #include "common/base/bytes/utf8.h"
 #include "common/base/error/error.h"
@@ -132,6 +133,7 @@ void OffsetCommits::StoreOffsets(RequestId request, const v1::CommitOffsetsReque
 
 absl::Status OffsetCommits::AdmitCommit(const v1::CommitOffsetsRequest& commit, Now now) {
   RETURN_IF_ERROR(CheckGroupId(commit.group()));
+  RETURN_IF_ERROR(CheckIsNoShareGroup(runtime_, commit.group(), v1::GROUP_ID_NOT_FOUND));
   if (static_cast<size_t>(commit.offsets_size()) > runtime_.config().max_items_per_request) {
     return MakeError(v1::INVALID_REQUEST,
                      absl::StrCat("a commit has at most ", runtime_.config().max_items_per_request,

@@ -12,6 +12,7 @@ size_t PresentMembers::ClassicCount(const std::string& group) const {
 
 size_t PresentMembers::Count(const std::string& group) const {
   const Group* stored = runtime_.speculative().Find(group);
+  if (stored != nullptr && stored->share) return stored->share->members.size();
   return ClassicCount(group) + (stored == nullptr ? 0 : stored->members.size());
 }
 

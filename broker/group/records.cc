@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "broker/group/image.h"
+#include "broker/group/record_encoding.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/feature/level_gate.h"
@@ -13,28 +14,6 @@
 
 namespace conclave::group {
 namespace {
-
-constexpr uint32_t kVersion = 1;
-
-absl::Status Corrupt(std::string why) {
-  return MakeError(v1::CORRUPT_MESSAGE,
-                   absl::StrCat("a record in __consumer_offsets is damaged: ", std::move(why)));
-}
-
-absl::Status WrittenByNewerVersion(const std::string& what) {
-  return MakeError(v1::UNSUPPORTED_VERSION,
-                   absl::StrCat("__consumer_offsets contains ", what,
-                                ", which this version does not support. A newer version has "
-                                "written it; upgrade this broker"));
-}
-
-v1::GroupRecordKey MemberKey(v1::GroupMemberKey* (v1::GroupRecordKey::*kind)(),
-                             const std::string& group, const std::string& member) {
-  v1::GroupRecordKey key;
-  (key.*kind)()->set_group(group);
-  (key.*kind)()->set_member_id(member);
-  return key;
-}
 
 std::string GroupKeyBytes(const std::string& group) {
   v1::GroupRecordKey key;
@@ -54,13 +33,6 @@ std::string TargetKeyBytes(const std::string& group, const std::string& member) 
 }
 std::string HoldingKeyBytes(const std::string& group, const std::string& member) {
   return MemberKey(&v1::GroupRecordKey::mutable_holding, group, member).SerializeAsString();
-}
-v1::GroupOffsetKey OffsetKey(const std::string& group, const PartitionId& partition) {
-  v1::GroupOffsetKey key;
-  key.set_group(group);
-  key.set_topic_id(partition.topic.ToBytes());
-  key.set_partition(partition.index.value());
-  return key;
 }
 std::string OffsetKeyBytes(const std::string& group, const PartitionId& partition) {
   v1::GroupRecordKey key;
@@ -111,35 +83,13 @@ std::vector<MemberProtocol> RestoreProtocols(const StoredProtocols& in) {
   return protocols;
 }
 
-GroupRecord MakeRecord(std::string key, v1::GroupRecordValue value) {
-  value.set_version(kVersion);
-  return {std::move(key), value.SerializeAsString()};
-}
-
-absl::StatusOr<v1::GroupRecordValue> ParseValue(std::string_view bytes,
-                                                v1::GroupRecordValue::ValueCase kind) {
-  v1::GroupRecordValue value;
-  if (!value.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) {
-    return Corrupt("its value is invalid");
-  }
-  if (value.version() > kVersion) {
-    return WrittenByNewerVersion(absl::StrCat("a value of version ", value.version()));
-  }
-  RETURN_IF_ERROR(CheckKnown(value));
-  if (value.version() == 0 || value.value_case() != kind) {
-    return Corrupt("its value does not match the kind of its key");
-  }
-  return value;
-}
-
-absl::StatusOr<TopicId> ParseTopicId(const std::string& bytes) {
-  const auto id = TopicId::FromBytes(bytes);
-  if (!id || id->IsNone()) return Corrupt("a topic id is invalid");
-  return *id;
+absl::StatusOr<RecordName> NameOfGroup(RecordKind kind, const v1::GroupKey& key) {
+  if (key.group().empty()) return DamagedRecord("it has no group id");
+  return RecordName{kind, key.group(), {}, {}};
 }
 
 absl::StatusOr<RecordName> NameOfMember(RecordKind kind, const v1::GroupMemberKey& key) {
-  if (key.group().empty() || key.member_id().empty()) return Corrupt("it has no member id");
+  if (key.group().empty() || key.member_id().empty()) return DamagedRecord("it has no member id");
   return RecordName{kind, key.group(), key.member_id(), {}};
 }
 
@@ -147,7 +97,7 @@ absl::StatusOr<RecordName> NameOfOffset(RecordKind kind, const v1::GroupOffsetKe
                                         ProducerId producer = {}) {
   ASSIGN_OR_RETURN(const auto topic, ParseTopicId(key.topic_id()));
   if (key.group().empty() || key.partition() < 0)
-    return Corrupt("an offset has no group id or no partition");
+    return DamagedRecord("an offset has no group id or no partition");
   return RecordName{kind, key.group(), {}, {topic, PartitionIndex(key.partition())}, producer};
 }
 
@@ -194,18 +144,7 @@ GroupRecord RecordOfMember(const std::string& group, const std::string& member,
 GroupRecord RecordOfTarget(const std::string& group, const std::string& member,
                            const PartitionSet& target) {
   v1::GroupRecordValue value;
-  v1::GroupTargetTopic* topic = nullptr;
-  std::string id;
-  // The partitions are sorted by topic.
-  for (const PartitionId& partition : target) {
-    if (std::string bytes = partition.topic.ToBytes(); topic == nullptr || bytes != id) {
-      topic = value.mutable_target()->add_topics();
-      topic->set_topic_id(bytes);
-      id = std::move(bytes);
-    }
-    topic->add_partitions(partition.index.value());
-  }
-  value.mutable_target();
+  *value.mutable_target() = TargetToProto(target);
   return MakeRecord(TargetKeyBytes(group, member), std::move(value));
 }
 
@@ -306,15 +245,13 @@ absl::Status AdmitRecord(GroupRecord& record, FeatureLevel level) {
 absl::StatusOr<RecordName> ParseRecordKey(std::string_view bytes) {
   v1::GroupRecordKey key;
   if (!key.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) {
-    return Corrupt("its key is invalid");
+    return DamagedRecord("its key is invalid");
   }
   switch (key.key_case()) {
     case v1::GroupRecordKey::kGroup:
-      if (key.group().group().empty()) return Corrupt("it has no group id");
-      return RecordName{RecordKind::kGroup, key.group().group(), {}, {}};
+      return NameOfGroup(RecordKind::kGroup, key.group());
     case v1::GroupRecordKey::kClassic:
-      if (key.classic().group().empty()) return Corrupt("it has no group id");
-      return RecordName{RecordKind::kGeneration, key.classic().group(), {}, {}};
+      return NameOfGroup(RecordKind::kGeneration, key.classic());
     case v1::GroupRecordKey::kMember:
       return NameOfMember(RecordKind::kMember, key.member());
     case v1::GroupRecordKey::kTarget:
@@ -326,6 +263,19 @@ absl::StatusOr<RecordName> ParseRecordKey(std::string_view bytes) {
     case v1::GroupRecordKey::kPending:
       return NameOfOffset(RecordKind::kPending, key.pending().offset(),
                           ProducerId(key.pending().producer_id()));
+    case v1::GroupRecordKey::kShareGroup:
+      return NameOfGroup(RecordKind::kShareGroup, key.share_group());
+    case v1::GroupRecordKey::kShareMember:
+      return NameOfMember(RecordKind::kShareMember, key.share_member());
+    case v1::GroupRecordKey::kShareAssignment:
+      return NameOfMember(RecordKind::kShareAssignment, key.share_assignment());
+    case v1::GroupRecordKey::kShareProgress:
+      return NameOfOffset(RecordKind::kShareProgress, key.share_progress());
+    case v1::GroupRecordKey::kSharePage: {
+      auto name = NameOfOffset(RecordKind::kSharePage, key.share_page().partition());
+      if (name.ok()) name->slot = key.share_page().slot();
+      return name;
+    }
     case v1::GroupRecordKey::KEY_NOT_SET:
       break;
   }
@@ -370,7 +320,7 @@ absl::Status ParseMemberValue(std::string_view bytes, Member& member) {
   const auto assignor = ParseAssignor(in.assignor());
   if (!assignor) return WrittenByNewerVersion(absl::StrCat("the assignor ", in.assignor(), ","));
   if (in.has_classic() && in.classic().protocols().empty())
-    return Corrupt("a classic member has no protocol");
+    return DamagedRecord("a classic member has no protocol");
   member.description = MemberDescription{
       .instance_id = in.instance_id(),
       .client_id = in.client_id(),
@@ -392,13 +342,7 @@ absl::Status ParseMemberValue(std::string_view bytes, Member& member) {
 
 absl::Status ParseTargetValue(std::string_view bytes, Member& member) {
   ASSIGN_OR_RETURN(const auto value, ParseValue(bytes, v1::GroupRecordValue::kTarget));
-  PartitionSet target;
-  for (const v1::GroupTargetTopic& topic : value.target().topics()) {
-    ASSIGN_OR_RETURN(const auto id, ParseTopicId(topic.topic_id()));
-    for (const int32_t partition : topic.partitions()) {
-      target.insert({id, PartitionIndex(partition)});
-    }
-  }
+  ASSIGN_OR_RETURN(auto target, TargetFromProto(value.target()));
   member.target = std::move(target);
   return absl::OkStatus();
 }

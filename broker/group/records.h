@@ -121,7 +121,21 @@ GroupRecord PendingTombstone(const std::string& group, const PendingKey& key);
 // level `level`. Returns the errors of CheckLevel().
 absl::Status AdmitRecord(GroupRecord& record, FeatureLevel level);
 
-enum class RecordKind { kGroup, kMember, kTarget, kHolding, kOffset, kGeneration, kPending };
+enum class RecordKind {
+  kGroup,
+  kMember,
+  kTarget,
+  kHolding,
+  kOffset,
+  kGeneration,
+  kPending,
+  // The remaining kinds belong to share groups.
+  kShareGroup,
+  kShareMember,
+  kShareAssignment,
+  kShareProgress,
+  kSharePage,
+};
 
 // The decoded key of a record.
 struct RecordName {
@@ -129,10 +143,14 @@ struct RecordName {
   std::string group;
   // The member id; empty for the records of groups, generations and offsets.
   std::string member;
-  // The partition of a committed or a pending offset; unused for all other records.
+  // The partition of an offset or of progress; unused for all other records.
   PartitionId partition;
   // The producer of a pending offset.
   ProducerId producer = {};
+  // The slot of a page of progress.
+  int32_t slot = 0;
+
+  bool IsOfShareGroup() const { return kind >= RecordKind::kShareGroup; }
 };
 
 // Returns CORRUPT_MESSAGE if `key` cannot be parsed, and UNSUPPORTED_VERSION for an unknown kind of

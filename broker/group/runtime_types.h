@@ -13,6 +13,7 @@
 #include "broker/group/types.h"
 #include "common/data/metadata/offsets_topic.h"
 #include "conclave/v1/group.pb.h"
+#include "conclave/v1/share.pb.h"
 
 namespace conclave::group {
 
@@ -56,7 +57,9 @@ struct RuntimeTypes {
       std::variant<Reply, MemberUpdate, MemberWelcome, MemberDismissal, ConfirmedReply>;
   struct Read {
     RequestId request;
-    std::variant<v1::FetchOffsetsRequest, v1::DescribeGroupsRequest, Reply> what;
+    std::variant<v1::FetchOffsetsRequest, v1::DescribeGroupsRequest,
+                 v1::DescribeShareOffsetsRequest, Reply>
+        what;
   };
 };
 

@@ -57,6 +57,8 @@ v1::DescribeBrokerResponse DescribeShard(Shard& shard, int directory,
   if (replicas.image().bucket().is_set())
     *response.mutable_bucket()->add_uploads() = shard.tiers().Report();
   for (auto& report : shard.links().Report()) *response.add_links() = std::move(report);
+  for (const auto& finding : shard.groups().share_monitor().findings())
+    *response.add_share_findings() = finding;
   if (request.with_traffic()) AddTraffic(shard.replicas(), response);
   if (!request.with_logs()) return response;
   replicas.partitions().ForEachReplica([&](const Replica& replica) {

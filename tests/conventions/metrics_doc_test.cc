@@ -13,6 +13,7 @@
 #include "broker/server/metrics/group_lag.h"
 #include "broker/server/metrics/link_metrics.h"
 #include "broker/server/metrics/partition_metrics.h"
+#include "broker/server/metrics/share_metrics.h"
 #include "broker/server/metrics/transaction_metrics.h"
 #include "common/base/metrics/metric_samples.h"
 #include "common/base/metrics/process_metrics.h"
@@ -46,8 +47,8 @@ TEST(MetricsDocTest, ListsEveryMetricOnce) {
   for (const auto metrics :
        {NodeMetrics(), RequestMetrics(), broker::BrokerMetrics(), broker::BucketMetrics(),
         broker::LinkMetrics(), broker::DirectoryMetrics(), broker::GroupMetrics(),
-        broker::PartitionMetrics(), broker::TransactionMetrics(), kafka::KafkaMetrics(),
-        controller::ControllerMetrics(), ProcessMetrics(), TlsMetrics(),
+        broker::ShareMetrics(), broker::PartitionMetrics(), broker::TransactionMetrics(),
+        kafka::KafkaMetrics(), controller::ControllerMetrics(), ProcessMetrics(), TlsMetrics(),
         security::SecurityMetrics(), tools::console::ConsoleMetrics::Definitions()}) {
     for (const Metric* metric : metrics) {
       EXPECT_TRUE(names.insert(metric->name).second) << metric->name << " is defined twice";

@@ -9,6 +9,7 @@
 #include "broker/group/classic/join_check.h"
 #include "broker/group/member_sessions.h"
 #include "broker/group/names.h"
+#include "broker/group/shares/share_checks.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 
@@ -26,7 +27,7 @@ void SummarizeClassic(const ClassicGroup& group, Summary& out) {
   out.set_protocol_type(group.generation().protocol_type);
 }
 
-// Returns the id of the member of a `consumer` group that `leaver` names.
+// Returns the id of the member of a `consumer` or `share` group that `leaver` names.
 absl::StatusOr<std::string> ConsumerToRemove(const Group& group,
                                              const v1::LeaveGroupRequest::Member& leaver) {
   if (const std::string* id = group.FindInstance(leaver.instance_id())) {
@@ -34,8 +35,9 @@ absl::StatusOr<std::string> ConsumerToRemove(const Group& group,
     return MakeError(v1::FENCED_INSTANCE_ID, absl::StrCat("instance ", leaver.instance_id(),
                                                           " now belongs to member ", *id));
   }
-  if (leaver.instance_id().empty() && group.members.contains(leaver.member_id()))
-    return leaver.member_id();
+  const bool is_member = group.share ? group.share->members.contains(leaver.member_id())
+                                     : group.members.contains(leaver.member_id());
+  if (leaver.instance_id().empty() && is_member) return leaver.member_id();
   return MakeError(v1::UNKNOWN_MEMBER_ID,
                    "the group has no member with this member id or instance id");
 }
@@ -54,6 +56,7 @@ absl::Status ClassicCoordinator::TryJoin(RequestId request, const v1::JoinGroupR
                                          Now now) {
   const CoordinatorConfig& config = runtime_.config();
   ASSIGN_OR_RETURN(auto member, MemberOfJoin(join, config));
+  RETURN_IF_ERROR(CheckIsNoShareGroup(runtime_, join.group(), v1::INCONSISTENT_GROUP_PROTOCOL));
   const std::string new_id =
       absl::StrCat(join.instance_id().empty() ? join.client_id() : join.instance_id(), "-",
                    runtime_.DrawMemberId());
@@ -112,7 +115,8 @@ void ClassicCoordinator::LeaveGroup(RequestId request, const v1::LeaveGroupReque
                    absl::StrCat("one request removes at most ", most, " members")),
          {}});
   }
-  if (HasConsumerMembers(leave.group())) return RemoveConsumers(request, leave, now);
+  if (HasConsumerMembers(leave.group()) || IsShareGroup(leave.group()))
+    return RemoveConsumers(request, leave, now);
   if (runtime_.speculative().Find(leave.group()) != nullptr) Load(leave.group(), now);
   const auto group = Find(leave.group());
   if (!group.ok()) return runtime_.Answer({request, group.status(), {}});
@@ -128,7 +132,8 @@ void ClassicCoordinator::RemoveConsumers(RequestId request, const v1::LeaveGroup
     const Group& group = *runtime_.speculative().Find(leave.group());
     const auto id = ConsumerToRemove(group, leaver);
     if (id.ok()) {
-      const bool is_own_call = group.members.at(*id).IsClassic() && !leaver.member_id().empty();
+      const bool is_own_call =
+          !group.share && group.members.at(*id).IsClassic() && !leaver.member_id().empty();
       reasons[*id] = is_own_call ? "" : "an administrator has requested it";
     }
     *response.add_errors() = ErrorFromStatus(id.status());
@@ -229,7 +234,8 @@ void ClassicCoordinator::ApplyEffects(const std::string& name, Now now) {
   ClassicGroup::Effects effects = group.TakeEffects();
   for (std::string& line : effects.log_lines) runtime_.Log(std::move(line));
   RecordWriter writer = runtime_.NewWriter(now);
-  if (effects.must_store) {
+  // A share group may have taken the name while this group was waiting for its first member.
+  if (effects.must_store && !IsShareGroup(name)) {
     writer.Put(RecordOfGeneration(name, group.generation()));
     const bool is_empty = group.generation().members.empty();
     if (is_empty || writer.image().Find(name)->empty_since) {
@@ -253,6 +259,10 @@ bool ClassicCoordinator::IsStoring(const std::string& name) const {
 bool ClassicCoordinator::HasConsumerMembers(const std::string& name) const {
   const Group* stored = runtime_.speculative().Find(name);
   return stored != nullptr && !stored->members.empty();
+}
+
+bool ClassicCoordinator::IsShareGroup(const std::string& name) const {
+  return runtime_.speculative().FindShareGroup(name) != nullptr;
 }
 
 void ClassicCoordinator::Activate(Now now) {
@@ -311,9 +321,9 @@ void ClassicCoordinator::AppendFailed(AppendTicket ticket, const absl::Status& w
     storing_.erase(storing_.find(it->second));
     affected.insert(it->second);
   }
-  // The failed append may have removed the last member of the other protocol.
+  // The failed append may have removed the last member of the other protocol, or a share group.
   for (const auto& [name, group] : groups_) {
-    if (HasConsumerMembers(name)) affected.insert(name);
+    if (HasConsumerMembers(name) || IsShareGroup(name)) affected.insert(name);
   }
   for (const std::string& name : affected) Reload(name, why, now);
 }

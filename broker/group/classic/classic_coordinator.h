@@ -73,6 +73,7 @@ class ClassicCoordinator final : public ClassicMembership {
   // the topics in `only`, or all topics if that is nullptr.
   void AssignNewPartitions(const std::set<std::string>* only, Now now);
   bool HasConsumerMembers(const std::string& name) const;
+  bool IsShareGroup(const std::string& name) const;
 
   GroupRuntime& runtime_;
   MixedGroups mixed_{runtime_};

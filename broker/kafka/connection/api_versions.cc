@@ -36,8 +36,8 @@ bool ReadLibrary(int16_t version, Reader& body, ConnectionAccess& access) {
   return true;
 }
 
-// Clients choose their transaction protocol by this feature (KIP-890).
 void AddFeatures(const Environment& environment, ApiVersionsResponse& response) {
+  // Clients choose their transaction protocol by this feature (KIP-890).
   constexpr char kName[] = "transaction.version";
   const FeatureLevel level = environment.addresses.feature_level();
   if (level < kTransactionLevel) return;
@@ -45,6 +45,11 @@ void AddFeatures(const Environment& environment, ApiVersionsResponse& response) 
   response.supported_features.push_back({kName, 1, 2});
   response.finalized_features.push_back({kName, version, version});
   response.finalized_features_epoch = level;
+  if (level < kShareLevel) return;
+  // Version 2 of share groups has dead letters (KIP-1191).
+  constexpr char kShareName[] = "share.version";
+  response.supported_features.push_back({kShareName, 1, 2});
+  response.finalized_features.push_back({kShareName, 2, 2});
 }
 
 }  // namespace

@@ -17,6 +17,7 @@ namespace conclave::kafka {
 namespace {
 
 constexpr char kConsumerGroupType[] = "consumer";
+constexpr char kShareGroupType[] = "share";
 constexpr int8_t kClassicMemberType = 0;
 constexpr int8_t kConsumerMemberType = 1;
 
@@ -40,6 +41,13 @@ absl::Status StatusOfGroup(const absl::StatusOr<v1::DescribeGroupsResponse>& res
   return result.ok() ? StatusFromError(result->groups(index).error()) : result.status();
 }
 
+// After this error, clients ask again with the API for another type of group.
+absl::Status WrongGroupType(const v1::GroupDescription& group) {
+  return MakeError(v1::GROUP_ID_NOT_FOUND,
+                   absl::StrCat("group ", group.group(), " is a ",
+                                group.type().empty() ? "classic" : group.type(), " group"));
+}
+
 DescribeGroupsResponse::Member ClassicMemberOf(const v1::GroupDescription& group,
                                                const v1::MemberDescription& member) {
   DescribeGroupsResponse::Member out{member.member_id(),        NullIfEmpty(member.instance_id()),
@@ -58,9 +66,9 @@ DescribeGroupsResponse::Member ClassicMemberOf(const v1::GroupDescription& group
   return out;
 }
 
-template <class Topics>
-ConsumerGroupDescribeResponse::Assignment DescribedAssignment(const Topics& topics) {
-  ConsumerGroupDescribeResponse::Assignment assignment;
+template <class Response = ConsumerGroupDescribeResponse, class Topics>
+typename Response::Assignment DescribedAssignment(const Topics& topics) {
+  typename Response::Assignment assignment;
   for (const v1::GroupTopicPartitions& topic : topics) {
     // A topic without a name has been deleted.
     if (topic.topic().empty()) continue;
@@ -85,6 +93,42 @@ ConsumerGroupDescribeResponse::Member ConsumerMemberOf(const v1::MemberDescripti
           .member_type = member.is_classic() ? kClassicMemberType : kConsumerMemberType};
 }
 
+ShareGroupDescribeResponse::Member ShareMemberOf(const v1::MemberDescription& member) {
+  return {.member_id = member.member_id(),
+          .rack_id = NullIfEmpty(member.rack_id()),
+          .member_epoch = member.member_epoch(),
+          .client_id = member.client_id(),
+          .client_host = KafkaHostOf(member),
+          .subscribed_topic_names = {member.topics().begin(), member.topics().end()},
+          .assignment = DescribedAssignment<ShareGroupDescribeResponse>(member.assignment())};
+}
+
+template <class Response, class MemberOf>
+Response DescribeGroupsOfType(const char* type, const std::vector<std::string>& names,
+                              const absl::StatusOr<v1::DescribeGroupsResponse>& result,
+                              MemberOf member_of) {
+  Response response;
+  for (int i = 0; i < std::ssize(names); ++i) {
+    auto& out = response.groups.emplace_back();
+    out.group_id = names[static_cast<size_t>(i)];
+    absl::Status status = StatusOfGroup(result, i);
+    if (status.ok() && result->groups(i).type() != type) status = WrongGroupType(result->groups(i));
+    if (!status.ok()) {
+      out.error_code = GroupErrorOf(status);
+      out.error_message = std::string(status.message());
+      continue;
+    }
+    const v1::GroupDescription& group = result->groups(i);
+    out.group_state = KafkaStateOf(group.state());
+    out.group_epoch = group.epoch();
+    out.assignment_epoch = group.epoch();
+    out.assignor_name = group.protocol();
+    for (const v1::MemberDescription& member : group.members())
+      out.members.push_back(member_of(member));
+  }
+  return response;
+}
+
 bool PassesFilter(const std::vector<std::string>& filter, const std::string& value) {
   return filter.empty() || std::ranges::any_of(filter, [&](const std::string& wanted) {
            return absl::EqualsIgnoreCase(wanted, value);
@@ -103,7 +147,10 @@ DescribeGroupsResponse ToKafka(const DescribeGroupsRequest& request, int16_t ver
   for (int i = 0; i < std::ssize(request.groups); ++i) {
     auto& out = response.groups.emplace_back();
     out.group_id = request.groups[static_cast<size_t>(i)];
-    if (const absl::Status status = StatusOfGroup(result, i); !status.ok()) {
+    absl::Status status = StatusOfGroup(result, i);
+    if (status.ok() && result->groups(i).type() == kShareGroupType)
+      status = WrongGroupType(result->groups(i));
+    if (!status.ok()) {
       const bool is_missing = ErrorCodeOf(status) == v1::GROUP_ID_NOT_FOUND;
       if (is_missing) out.group_state = "Dead";
       // Before version 6, only the state shows that a group does not exist (KIP-1043).
@@ -129,30 +176,18 @@ v1::DescribeGroupsRequest ToNative(const ConsumerGroupDescribeRequest& request, 
 
 ConsumerGroupDescribeResponse ToKafka(const ConsumerGroupDescribeRequest& request, int16_t,
                                       const absl::StatusOr<v1::DescribeGroupsResponse>& result) {
-  ConsumerGroupDescribeResponse response;
-  for (int i = 0; i < std::ssize(request.group_ids); ++i) {
-    auto& out = response.groups.emplace_back();
-    out.group_id = request.group_ids[static_cast<size_t>(i)];
-    absl::Status status = StatusOfGroup(result, i);
-    // After this error, clients ask again with DescribeGroups.
-    if (status.ok() && result->groups(i).type() != kConsumerGroupType) {
-      status = MakeError(v1::GROUP_ID_NOT_FOUND,
-                         absl::StrCat("group ", result->groups(i).group(), " is a classic group"));
-    }
-    if (!status.ok()) {
-      out.error_code = GroupErrorOf(status);
-      out.error_message = std::string(status.message());
-      continue;
-    }
-    const v1::GroupDescription& group = result->groups(i);
-    out.group_state = KafkaStateOf(group.state());
-    out.group_epoch = group.epoch();
-    out.assignment_epoch = group.epoch();
-    out.assignor_name = group.protocol();
-    for (const v1::MemberDescription& member : group.members())
-      out.members.push_back(ConsumerMemberOf(member));
-  }
-  return response;
+  return DescribeGroupsOfType<ConsumerGroupDescribeResponse>(kConsumerGroupType, request.group_ids,
+                                                             result, ConsumerMemberOf);
+}
+
+v1::DescribeGroupsRequest ToNative(const ShareGroupDescribeRequest& request, int16_t) {
+  return DescribeRequestFor(request.group_ids);
+}
+
+ShareGroupDescribeResponse ToKafka(const ShareGroupDescribeRequest& request, int16_t,
+                                   const absl::StatusOr<v1::DescribeGroupsResponse>& result) {
+  return DescribeGroupsOfType<ShareGroupDescribeResponse>(kShareGroupType, request.group_ids,
+                                                          result, ShareMemberOf);
 }
 
 v1::ListGroupsRequest ToNative(const ListGroupsRequest&, int16_t) { return {}; }

@@ -9,6 +9,7 @@
 #include "common/data/kafka/messages/delete_groups.h"
 #include "common/data/kafka/messages/describe_groups.h"
 #include "common/data/kafka/messages/list_groups.h"
+#include "common/data/kafka/messages/share_group_describe.h"
 #include "conclave/v1/group.pb.h"
 
 namespace conclave::kafka {
@@ -16,7 +17,7 @@ namespace conclave::kafka {
 // Translates Kafka's requests that list, describe and delete groups to native requests, and the
 // results back. A group that never had a member appears as an empty classic group, as in Kafka.
 
-// Unlike Kafka, this API also describes `consumer` groups, so that older tools show all groups.
+// Unlike Kafka, this API also describes `consumer` groups, so that older tools show them.
 v1::DescribeGroupsRequest ToNative(const DescribeGroupsRequest& request, int16_t version);
 DescribeGroupsResponse ToKafka(const DescribeGroupsRequest& request, int16_t version,
                                const absl::StatusOr<v1::DescribeGroupsResponse>& result);
@@ -24,6 +25,10 @@ DescribeGroupsResponse ToKafka(const DescribeGroupsRequest& request, int16_t ver
 v1::DescribeGroupsRequest ToNative(const ConsumerGroupDescribeRequest& request, int16_t version);
 ConsumerGroupDescribeResponse ToKafka(const ConsumerGroupDescribeRequest& request, int16_t version,
                                       const absl::StatusOr<v1::DescribeGroupsResponse>& result);
+
+v1::DescribeGroupsRequest ToNative(const ShareGroupDescribeRequest& request, int16_t version);
+ShareGroupDescribeResponse ToKafka(const ShareGroupDescribeRequest& request, int16_t version,
+                                   const absl::StatusOr<v1::DescribeGroupsResponse>& result);
 
 v1::ListGroupsRequest ToNative(const ListGroupsRequest& request, int16_t version);
 ListGroupsResponse ToKafka(const ListGroupsRequest& request, int16_t version,

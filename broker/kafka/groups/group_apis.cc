@@ -12,7 +12,9 @@
 #include "broker/kafka/groups/group_admin_translation.h"
 #include "broker/kafka/groups/membership_translation.h"
 #include "broker/kafka/groups/offset_translation.h"
+#include "broker/kafka/groups/share_translation.h"
 #include "common/network/rpc/group_methods.h"
+#include "common/network/rpc/share_methods.h"
 
 namespace conclave::kafka {
 namespace {
@@ -37,6 +39,7 @@ void ForEachPart(const Part& part, const Visit& visit) {
   if constexpr (requires { part.group_ids; }) descend(part.group_ids);
   if constexpr (requires { part.groups_names; }) descend(part.groups_names);
   if constexpr (requires { part.results; }) descend(part.results);
+  if constexpr (requires { part.responses; }) descend(part.responses);
   if constexpr (requires { part.members; }) descend(part.members);
   if constexpr (requires { part.topics; }) descend(part.topics);
   if constexpr (requires { part.partitions; }) descend(part.partitions);
@@ -92,13 +95,14 @@ Future<typename Request::Response> HandleEachGroup(Request request, Exchange& ex
   co_return WithErrorsReported(ToKafka(request, exchange.version(), results), exchange);
 }
 
-Future<ConsumerGroupHeartbeatResponse> HandleConsumerGroupHeartbeat(
-    ConsumerGroupHeartbeatRequest request, Exchange& exchange) {
+// Serves an API whose translation can refuse the request.
+template <class Request, const auto& kMethod>
+Future<typename Request::Response> HandleGroupHeartbeat(Request request, Exchange& exchange) {
   auto heartbeat = ToNative(request, exchange.version());
   if (!heartbeat.ok())
     co_return WithErrorsReported(ToKafka(request, exchange.version(), heartbeat.status()),
                                  exchange);
-  auto call = exchange.Call(group_methods::kConsumerHeartbeat, *std::move(heartbeat));
+  auto call = exchange.Call(kMethod, *std::move(heartbeat));
   const auto result = co_await call;
   co_return WithErrorsReported(ToKafka(request, exchange.version(), result), exchange);
 }
@@ -112,7 +116,7 @@ void AddGroupApis(ApiTable& apis) {
   apis.Add(&HandleWithOneCall<SyncGroupRequest, native::kSyncGroup>);
   apis.Add(&HandleWithOneCall<HeartbeatRequest, native::kClassicHeartbeat>);
   apis.Add(&HandleWithOneCall<LeaveGroupRequest, native::kLeaveGroup>);
-  apis.Add(&HandleConsumerGroupHeartbeat);
+  apis.Add(&HandleGroupHeartbeat<ConsumerGroupHeartbeatRequest, native::kConsumerHeartbeat>);
 
   apis.Add(&HandleWithOneCall<OffsetCommitRequest, native::kCommitOffsets>,
            ApiTable::Order::kPipelined);
@@ -123,6 +127,13 @@ void AddGroupApis(ApiTable& apis) {
   apis.Add(&HandleWithOneCall<DescribeGroupsRequest, native::kDescribeGroups>);
   apis.Add(&HandleWithOneCall<ConsumerGroupDescribeRequest, native::kDescribeGroups>);
   apis.Add(&HandleEachGroup<DeleteGroupsRequest, native::kDeleteGroup>);
+
+  apis.Add(&HandleGroupHeartbeat<ShareGroupHeartbeatRequest, share_methods::kShareHeartbeat>);
+  apis.Add(&HandleWithOneCall<ShareGroupDescribeRequest, native::kDescribeGroups>);
+  apis.Add(
+      &HandleEachGroup<DescribeShareGroupOffsetsRequest, share_methods::kDescribeShareOffsets>);
+  apis.Add(&HandleWithOneCall<AlterShareGroupOffsetsRequest, share_methods::kResetShareOffsets>);
+  apis.Add(&HandleWithOneCall<DeleteShareGroupOffsetsRequest, share_methods::kDeleteShareOffsets>);
 }
 
 }  // namespace conclave::kafka

@@ -5,7 +5,7 @@
 
 namespace conclave::kafka {
 
-// Adds all APIs that concern consumer groups and their offsets.
+// Adds all APIs that the coordinators of consumer groups and share groups serve.
 void AddGroupApis(ApiTable& apis);
 
 }  // namespace conclave::kafka

@@ -215,7 +215,7 @@ Future<absl::Status> SourceCheck::AddGroups() {
       problems_[absl::StrCat("group ", SourceText(name), ": ", group.error.message())];
     if (group.is_share_group)
       differences_[absl::StrCat("group ", SourceText(name),
-                                " is a share group, which Conclave does not have")];
+                                " is a share group, whose progress a link does not copy")];
     if (group.offsets.empty()) continue;
     resources_.emplace(v1::RESOURCE_TYPE_GROUP, name);
     if (response_.groups_size() >= kMaxListedItems) continue;

@@ -1,8 +1,10 @@
 #include "broker/server/groups/group_permissions.h"
 
+#include <cstddef>
 #include <optional>
 
 #include "broker/group/classic/consumer_format.h"
+#include "broker/server/services/request_limits.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/security/access/denied_items.h"
@@ -22,6 +24,19 @@ Result DeniedPartition(const Named& named, int32_t partition, const absl::Status
   result.set_partition(partition);
   *result.mutable_error() = ErrorFromStatus(why);
   return result;
+}
+
+// The response repeats the topic for each partition, so a small request could cause a huge one.
+absl::Status CheckSizeOfResponse(const v1::DescribeShareOffsetsRequest& request) {
+  constexpr size_t kOtherBytesOfResult = 256;
+  size_t bytes = 0;
+  for (const v1::GroupTopicPartitions& topic : request.topics()) {
+    bytes += static_cast<size_t>(topic.partitions_size() + 1) *
+             (topic.topic().size() + topic.topic_id().size() + kOtherBytesOfResult);
+  }
+  if (bytes <= size_t{kMostFetchBytes}) return absl::OkStatus();
+  return MakeError(v1::INVALID_REQUEST,
+                   "the request names too many partitions; send several smaller requests");
 }
 
 }  // namespace
@@ -48,22 +63,38 @@ void GroupPermissions::HideIn(
   EraseIf(offsets, [this](const auto& named) { return !MayDescribe(named.topic()); });
 }
 
+template <class Response>
+auto GroupPermissions::ScreenOffsets(
+    google::protobuf::RepeatedPtrField<v1::OffsetCommit>& offsets) const -> Screened<Response> {
+  const DeniedItems<v1::OffsetCommitResult> denied(
+      offsets,
+      [this](const v1::OffsetCommit& commit, int) -> std::optional<v1::OffsetCommitResult> {
+        const absl::Status allowed = Check(v1::ACL_OPERATION_READ, commit);
+        if (allowed.ok()) return std::nullopt;
+        return DeniedPartition<v1::OffsetCommitResult>(commit, commit.partition(), allowed);
+      });
+  return Screened<Response>{denied.are_all(), [denied](auto& response) {
+                              denied.InsertInto(*response.mutable_offsets());
+                            }};
+}
+
+template <class Response>
+auto GroupPermissions::ScreenHeartbeat(const v1::ConsumerHeartbeatRequest::Topics& topics) const
+    -> absl::StatusOr<Screened<Response>> {
+  RETURN_IF_ERROR(CheckSubscription(topics.names()));
+  return Screened<Response>{false, [self = *this](Response& response) {
+                              if (response.has_assignment())
+                                self.Hide(*response.mutable_assignment());
+                            }};
+}
+
 auto GroupPermissions::Screen(v1::CommitOffsetsRequest& request) const
     -> absl::StatusOr<Screened<v1::CommitOffsetsResponse>> {
   if (request.has_transaction()) {
     RETURN_IF_ERROR(permissions_->Check(v1::ACL_OPERATION_WRITE, v1::RESOURCE_TYPE_TRANSACTIONAL_ID,
                                         request.transaction().transactional_id()));
   }
-  const DeniedItems<v1::OffsetCommitResult> denied(
-      *request.mutable_offsets(),
-      [this](const v1::OffsetCommit& commit, int) -> std::optional<v1::OffsetCommitResult> {
-        const absl::Status allowed = Check(v1::ACL_OPERATION_READ, commit);
-        if (allowed.ok()) return std::nullopt;
-        return DeniedPartition<v1::OffsetCommitResult>(commit, commit.partition(), allowed);
-      });
-  return Screened<v1::CommitOffsetsResponse>{denied.are_all(), [denied](auto& response) {
-                                               denied.InsertInto(*response.mutable_offsets());
-                                             }};
+  return ScreenOffsets<v1::CommitOffsetsResponse>(*request.mutable_offsets());
 }
 
 auto GroupPermissions::Screen(v1::FetchOffsetsRequest& request) const
@@ -105,11 +136,7 @@ auto GroupPermissions::Screen(v1::DeleteOffsetsRequest& request) const
 
 auto GroupPermissions::Screen(v1::ConsumerHeartbeatRequest& request) const
     -> absl::StatusOr<Screened<v1::ConsumerHeartbeatResponse>> {
-  RETURN_IF_ERROR(CheckSubscription(request.topics().names()));
-  return Screened<v1::ConsumerHeartbeatResponse>{
-      false, [self = *this](v1::ConsumerHeartbeatResponse& response) {
-        if (response.has_assignment()) self.Hide(*response.mutable_assignment());
-      }};
+  return ScreenHeartbeat<v1::ConsumerHeartbeatResponse>(request.topics());
 }
 
 auto GroupPermissions::Screen(v1::SyncGroupRequest&) const
@@ -123,6 +150,60 @@ auto GroupPermissions::Screen(v1::SyncGroupRequest&) const
             response.assignment(),
             [&](const std::string& topic) { return self.MayDescribe(topic); }));
       }};
+}
+
+auto GroupPermissions::Screen(v1::ShareHeartbeatRequest& request) const
+    -> absl::StatusOr<Screened<v1::ShareHeartbeatResponse>> {
+  return ScreenHeartbeat<v1::ShareHeartbeatResponse>(request.topics());
+}
+
+auto GroupPermissions::Screen(v1::DescribeShareOffsetsRequest& request) const
+    -> absl::StatusOr<Screened<v1::DescribeShareOffsetsResponse>> {
+  using Response = v1::DescribeShareOffsetsResponse;
+  if (request.topics().empty()) {
+    return Screened<Response>{false, [self = *this](Response& response) {
+                                EraseIf(*response.mutable_partitions(), [&](const auto& named) {
+                                  return !self.MayDescribe(named.topic());
+                                });
+                              }};
+  }
+  RETURN_IF_ERROR(CheckSizeOfResponse(request));
+  Response denied;
+  EraseIf(*request.mutable_topics(), [&](v1::GroupTopicPartitions& topic) {
+    const absl::Status allowed = Check(v1::ACL_OPERATION_DESCRIBE, topic);
+    if (allowed.ok()) return false;
+    if (topic.partitions().empty()) topic.add_partitions(0);
+    for (const int32_t partition : topic.partitions()) {
+      *denied.add_partitions() =
+          DeniedPartition<v1::SharePartitionDescription>(topic, partition, allowed);
+    }
+    return true;
+  });
+  return Screened<Response>{request.topics().empty(),
+                            [denied](Response& response) { response.MergeFrom(denied); }};
+}
+
+auto GroupPermissions::Screen(v1::ResetShareOffsetsRequest& request) const
+    -> absl::StatusOr<Screened<v1::ResetShareOffsetsResponse>> {
+  return ScreenOffsets<v1::ResetShareOffsetsResponse>(*request.mutable_offsets());
+}
+
+auto GroupPermissions::Screen(v1::DeleteShareOffsetsRequest& request) const
+    -> absl::StatusOr<Screened<v1::DeleteShareOffsetsResponse>> {
+  const DeniedItems<v1::OffsetCommitResult> denied(
+      *request.mutable_topics(),
+      [this](const std::string& topic, int) -> std::optional<v1::OffsetCommitResult> {
+        const absl::Status allowed =
+            permissions_->Check(v1::ACL_OPERATION_READ, v1::RESOURCE_TYPE_TOPIC, topic);
+        if (allowed.ok()) return std::nullopt;
+        v1::OffsetCommitResult result;
+        result.set_topic(topic);
+        *result.mutable_error() = ErrorFromStatus(allowed);
+        return result;
+      });
+  return Screened<v1::DeleteShareOffsetsResponse>{denied.are_all(), [denied](auto& response) {
+                                                    denied.InsertInto(*response.mutable_topics());
+                                                  }};
 }
 
 absl::Status GroupPermissions::CheckSubscription(

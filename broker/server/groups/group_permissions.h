@@ -11,6 +11,7 @@
 #include "common/data/metadata/image.h"
 #include "common/network/rpc/permissions.h"
 #include "conclave/v1/group.pb.h"
+#include "conclave/v1/share.pb.h"
 
 namespace conclave::broker {
 
@@ -43,6 +44,14 @@ class GroupPermissions {
   absl::StatusOr<Screened<v1::ConsumerHeartbeatResponse>> Screen(
       v1::ConsumerHeartbeatRequest& request) const;
   absl::StatusOr<Screened<v1::SyncGroupResponse>> Screen(v1::SyncGroupRequest& request) const;
+  absl::StatusOr<Screened<v1::ShareHeartbeatResponse>> Screen(
+      v1::ShareHeartbeatRequest& request) const;
+  absl::StatusOr<Screened<v1::DescribeShareOffsetsResponse>> Screen(
+      v1::DescribeShareOffsetsRequest& request) const;
+  absl::StatusOr<Screened<v1::ResetShareOffsetsResponse>> Screen(
+      v1::ResetShareOffsetsRequest& request) const;
+  absl::StatusOr<Screened<v1::DeleteShareOffsetsResponse>> Screen(
+      v1::DeleteShareOffsetsRequest& request) const;
 
   absl::Status CheckSubscription(
       const google::protobuf::RepeatedPtrField<std::string>& topics) const;
@@ -55,6 +64,12 @@ class GroupPermissions {
   void Hide(v1::ListGroupsResponse& response) const;
 
  private:
+  template <class Response>
+  Screened<Response> ScreenOffsets(
+      google::protobuf::RepeatedPtrField<v1::OffsetCommit>& offsets) const;
+  template <class Response>
+  absl::StatusOr<Screened<Response>> ScreenHeartbeat(
+      const v1::ConsumerHeartbeatRequest::Topics& topics) const;
   template <class Named>
   absl::Status Check(v1::AclOperation operation, const Named& named) const;
   bool MayDescribe(const std::string& topic) const;

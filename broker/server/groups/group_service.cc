@@ -4,6 +4,7 @@
 
 #include <optional>
 #include <set>
+#include <type_traits>
 #include <utility>
 #include <variant>
 
@@ -17,6 +18,7 @@
 #include "common/data/config/group_config.h"
 #include "common/network/rpc/group_methods.h"
 #include "common/network/rpc/link_methods.h"
+#include "common/network/rpc/share_methods.h"
 #include "common/network/rpc/transaction_methods.h"
 
 namespace conclave::broker {
@@ -164,11 +166,16 @@ GroupService::GroupService(const BrokerConfig& config, const Random& random, Rep
       peers_(peers),
       executor_(peers.executor()),
       coordinators_(group::kGroups, std::bind_front(&GroupService::MakeHost, this), replicas,
-                    controllers, executor_) {
+                    controllers, executor_),
+      share_monitor_(peers, std::bind_front(&GroupService::Images, this),
+                     std::bind_front(&GroupService::FindProgress, this)) {
   config_.self = replicas.self();
   config_.feature_level = [&replicas] { return replicas.image().feature_level(); };
   config_.session_timeout_of_group = [&replicas](const std::string& group) {
     return SessionTimeoutOfGroup(replicas.image().ConfigsOfGroup(group));
+  };
+  config_.share_config_of_group = [&replicas](const std::string& group) {
+    return ResolveShareGroupConfig(replicas.image().ConfigsOfGroup(group));
   };
   SetConfig(config);
 }
@@ -229,6 +236,7 @@ void GroupService::NotifyTopicsChanged(const MetadataDelta& delta) {
 }
 
 std::shared_ptr<GroupHost> GroupService::MakeHost(const PartitionId& id) {
+  share_monitor_.Start();
   return std::make_shared<GroupHost>(id, config_,
                                      random_.Fork(absl::StrCat("group host ", ++last_host_)),
                                      HostOutputs(), replicas_, peers_);
@@ -260,6 +268,12 @@ absl::StatusOr<GroupHost*> GroupService::HostOf(const std::string& group) {
   return coordinators_.HostOf(group);
 }
 
+const share::Progress* GroupService::FindProgress(const std::string& group, const PartitionId& id) {
+  const auto host = HostOf(group);
+  const auto* stored = host.ok() ? (*host)->groups().FindProgress(group, id) : nullptr;
+  return stored == nullptr ? nullptr : &stored->progress();
+}
+
 void GroupService::AbortTransaction(const std::string& group, ProducerId producer, int32_t number) {
   executor_.CheckCurrent();
   const auto host = HostOf(group);
@@ -281,6 +295,21 @@ group::RequestId GroupService::NewRequest(ReplyHandler handler) {
   const group::RequestId id(++last_request_);
   CHECK(requests_.emplace(id, std::move(handler)).second) << "a request id is used again";
   return id;
+}
+
+template <class Response, class Answer>
+GroupService::ReplyHandler GroupService::HandlerFor(const std::string& group, Answer answer) {
+  if constexpr (std::is_same_v<Response, v1::DescribeShareOffsetsResponse>) {
+    return [this, group, answer](const group::Reply& reply) {
+      if (!reply.status.ok()) return answer(reply.status);
+      share_monitor_.Complete(group, std::get<Response>(reply.response), answer);
+    };
+  } else {
+    return [answer](group::Reply reply) {
+      if (!reply.status.ok()) return answer(reply.status);
+      answer(std::get<Response>(std::move(reply.response)));
+    };
+  }
 }
 
 template <class Request, class Response, class Part>
@@ -313,14 +342,11 @@ void GroupService::AddCall(MethodTable& table, const Method<Request, Response>& 
         if (!host.ok()) return respond(host.status());
         if constexpr (requires { MemberMemory::GrowthBy(request); }) {
           size_t bytes = MemberMemory::GrowthBy(request);
-          if constexpr (requires { request.member_epoch(); })
+          if constexpr (std::is_same_v<Request, v1::ConsumerHeartbeatRequest>)
             bytes += (*host)->GrowthByConversion(request);
           if (absl::Status room = AdmitGrowth(bytes, context); !room.ok()) return respond(room);
         }
-        const group::RequestId id = NewRequest([answer](group::Reply reply) {
-          if (!reply.status.ok()) return answer(reply.status);
-          answer(std::get<Response>(std::move(reply.response)));
-        });
+        const group::RequestId id = NewRequest(HandlerFor<Response>(request.group(), answer));
         ((*(*host)->template Coordinator<Part>()).*call)(id, request, (*host)->Now());
       });
 }
@@ -382,6 +408,16 @@ void GroupService::ListGroups(const v1::ListGroupsRequest& request, const Reques
   });
 }
 
+void GroupService::AddShareMethods(MethodTable& table) {
+  using group::GroupCoordinator;
+  AddCall(table, share_methods::kShareHeartbeat, &GroupCoordinator::ShareHeartbeat);
+  AddCall(table, share_methods::kDescribeShareOffsets, &GroupCoordinator::DescribeShareOffsets);
+  AddCall(table, share_methods::kResetShareOffsets, &GroupCoordinator::ResetShareOffsets);
+  AddCall(table, share_methods::kDeleteShareOffsets, &GroupCoordinator::DeleteShareOffsets);
+  AddCall(table, share_methods::kClaimShareProgress, &GroupCoordinator::ClaimShareProgress);
+  AddCall(table, share_methods::kStoreShareProgress, &GroupCoordinator::StoreShareProgress);
+}
+
 void GroupService::AddMethods(MethodTable& table) {
   member_memory_.emplace(table.gate().request_memory().limit_bytes() / 4,
                          [this](MemberMemory::Usage& usage) {
@@ -417,6 +453,7 @@ void GroupService::AddMethods(MethodTable& table) {
   AddCall(table, group_methods::kDeleteOffsets, &group::GroupCoordinator::DeleteOffsets);
   AddCall(table, transaction_methods::kEndGroupTransaction,
           &group::GroupCoordinator::EndTransaction);
+  AddShareMethods(table);
   table.Unary(group_methods::kDescribeGroups, executor_,
               [this](const v1::DescribeGroupsRequest& request, const RequestContext& caller,
                      Responder<v1::DescribeGroupsResponse> respond) {

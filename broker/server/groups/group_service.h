@@ -15,6 +15,7 @@
 #include "broker/server/coordinators/coordinator_set.h"
 #include "broker/server/groups/group_host.h"
 #include "broker/server/groups/member_memory.h"
+#include "broker/server/groups/share_monitor.h"
 #include "common/base/executor/executor.h"
 #include "common/base/random/random.h"
 #include "common/base/types/ids.h"
@@ -27,7 +28,7 @@
 
 namespace conclave::broker {
 
-// Serves consumer groups (group.proto). It finds the coordinator of a group. It also coordinates
+// Serves consumer groups and share groups. It finds the coordinator of a group. It also coordinates
 // the groups whose partition of __consumer_offsets this broker leads. It creates that topic when it
 // is first needed.
 //
@@ -51,6 +52,7 @@ class GroupService {
   // Returns the committed state of all groups that this broker coordinates. The pointers are valid
   // until the next change.
   std::vector<const group::GroupImage*> Images() const;
+  const ShareMonitor& share_monitor() const { return share_monitor_; }
 
   // Deletes the pending offsets of a transaction that will never get a marker. If that fails, they
   // stay in Images().
@@ -65,10 +67,16 @@ class GroupService {
   void NotifyTopicsChanged(const MetadataDelta& delta);
   // See CoordinatorSet::HostOf().
   absl::StatusOr<GroupHost*> HostOf(const std::string& group);
+  // See ProgressFinder.
+  const share::Progress* FindProgress(const std::string& group, const PartitionId& id);
 
   template <class Request, class Response, class Part>
   void AddCall(MethodTable& table, const Method<Request, Response>& method,
                void (Part::*call)(group::RequestId, const Request&, group::Now));
+  // Returns a handler that passes the coordinator's reply to `answer`.
+  template <class Response, class Answer>
+  ReplyHandler HandlerFor(const std::string& group, Answer answer);
+  void AddShareMethods(MethodTable& table);
   void DescribeGroups(const v1::DescribeGroupsRequest& request, const RequestContext& caller,
                       Responder<v1::DescribeGroupsResponse> respond);
   void ListGroups(const v1::ListGroupsRequest& request, const RequestContext& caller,
@@ -83,6 +91,7 @@ class GroupService {
   PeerCaller& peers_;
   Executor& executor_;
   CoordinatorSet<GroupHost, group::GroupImage> coordinators_;
+  ShareMonitor share_monitor_;
   // AddMethods() creates it.
   std::optional<MemberMemory> member_memory_;
   uint64_t last_host_ = 0;

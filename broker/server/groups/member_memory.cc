@@ -45,6 +45,11 @@ void MemberMemory::Count(const group::Group& group, Usage& usage) {
     usage[sent->client_host] += SubscriptionBytes(sent->topics, sent->topic_pattern);
     if (sent->classic) usage[sent->client_host] += BytesOfProtocols(sent->classic->protocols);
   }
+  if (!group.share) return;
+  for (const auto& [id, member] : group.share->members) {
+    if (const auto& sent = member.subscription)
+      usage[sent->client_host] += SubscriptionBytes(sent->topics, "");
+  }
 }
 
 void MemberMemory::Count(const group::ClassicGeneration& generation, Usage& usage) {
@@ -71,6 +76,11 @@ size_t MemberMemory::GrowthBy(const v1::ConsumerHeartbeatRequest& request) {
   if (request.member_epoch() < 0 || (!request.has_topics() && !request.has_topic_pattern()))
     return 0;
   return SubscriptionBytes(request.topics().names(), request.topic_pattern());
+}
+
+size_t MemberMemory::GrowthBy(const v1::ShareHeartbeatRequest& request) {
+  if (request.member_epoch() < 0 || !request.has_topics()) return 0;
+  return SubscriptionBytes(request.topics().names(), "");
 }
 
 size_t MemberMemory::GrowthBy(const v1::MemberMessage& message) {

@@ -15,6 +15,7 @@
 #include "common/base/budget/fair_budget.h"
 #include "common/base/types/time.h"
 #include "conclave/v1/group.pb.h"
+#include "conclave/v1/share.pb.h"
 
 namespace conclave::broker {
 
@@ -37,6 +38,7 @@ class MemberMemory {
   static size_t GrowthBy(const v1::JoinGroupRequest& request);
   static size_t GrowthBy(const v1::SyncGroupRequest& request);
   static size_t GrowthBy(const v1::ConsumerHeartbeatRequest& request);
+  static size_t GrowthBy(const v1::ShareHeartbeatRequest& request);
   static size_t GrowthBy(const v1::MemberMessage& message);
   // Returns the bytes that a classic group can add when it changes to the type `consumer`.
   static size_t GrowthByConversion(const group::ClassicGeneration& generation);

@@ -10,14 +10,31 @@
 #include "broker/server/metrics/group_lag.h"
 #include "broker/server/metrics/link_metrics.h"
 #include "broker/server/metrics/partition_metrics.h"
+#include "broker/server/metrics/share_metrics.h"
 #include "broker/server/metrics/transaction_metrics.h"
 #include "broker/server/shards/shard_survey.h"
+#include "common/base/executor/future_group.h"
 
 namespace conclave::broker {
 namespace {
 
 // Computing the lag of groups may take four seconds.
 constexpr Duration kShardMetricsTimeout = Duration::Seconds(5);
+
+// Both kinds of groups wait for the leaders of their partitions, so they ask at the same time.
+void AddMetricsOfAllGroups(Shard& shard, Transport& transport, size_t shards,
+                           MetricSamples& samples, std::function<void()> done) {
+  FutureGroup<bool> surveys;
+  AddGroupMetrics(shard.groups().Images(), shard.replicas(), transport, shard.executor(), shards,
+                  samples, [ended = surveys.Add()] { ended(true); });
+  const size_t limit = kMaxGroupSeries / shards;
+  shard.groups().share_monitor().SurveyAll(
+      limit, [limit, &samples, ended = surveys.Add()](const std::vector<ShareStatus>& statuses) {
+        AddShareMetrics(statuses, limit, samples);
+        ended(true);
+      });
+  surveys.All().Then([done = std::move(done)](const auto&) { done(); });
+}
 
 }  // namespace
 
@@ -47,11 +64,11 @@ void ShardMetrics::Add(MetricSamples& samples, std::function<void()> done) {
     if (shard.replicas().image().bucket().is_set())
       AddUploadMetrics(shard.tiers().Report(), part->samples);
     AddLinkMetrics(shard.replicas().image().links(), shard.links().Report(), part->samples);
-    AddGroupMetrics(shard.groups().Images(), shard.replicas(), transport_, shard.executor(),
-                    shards_.shards().size(), part->samples, [&shard, part, report, add] {
-                      AddShardMetrics(shard.replicas(), shard.executor(), *part,
-                                      [report, add] { report(add); });
-                    });
+    AddMetricsOfAllGroups(shard, transport_, shards_.shards().size(), part->samples,
+                          [&shard, part, report, add] {
+                            AddShardMetrics(shard.replicas(), shard.executor(), *part,
+                                            [report, add] { report(add); });
+                          });
   };
   SurveyShards(shards_, kShardMetricsTimeout, ask, [this, &samples, sums, done = std::move(done)] {
     Finish(*sums, samples);

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "absl/strings/escaping.h"
+#include "common/base/protobuf/printing.h"
 #include "conclave/v1/group_records.pb.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/records/record_text.h"
@@ -18,6 +19,15 @@ std::optional<Document> KeyToJson(const v1::GroupRecordKey& key) {
   const auto of_member = [](const char* kind, const v1::GroupMemberKey& member) {
     return Document{{"kind", kind}, {"group", member.group()}, {"member_id", member.member_id()}};
   };
+  const auto of_partition = [](const char* kind, const v1::GroupOffsetKey& offset,
+                               const Document& more = Document::object()) {
+    Document json{{"kind", kind},
+                  {"group", offset.group()},
+                  {"topic_id", IdText(offset.topic_id())},
+                  {"partition", offset.partition()}};
+    json.update(more);
+    return json;
+  };
   switch (key.key_case()) {
     case v1::GroupRecordKey::kGroup:
       return Document{{"kind", "group"}, {"group", key.group().group()}};
@@ -30,16 +40,21 @@ std::optional<Document> KeyToJson(const v1::GroupRecordKey& key) {
     case v1::GroupRecordKey::kHolding:
       return of_member("holding", key.holding());
     case v1::GroupRecordKey::kOffset:
-      return Document{{"kind", "offset"},
-                      {"group", key.offset().group()},
-                      {"topic_id", IdText(key.offset().topic_id())},
-                      {"partition", key.offset().partition()}};
+      return of_partition("offset", key.offset());
     case v1::GroupRecordKey::kPending:
-      return Document{{"kind", "pending_offset"},
-                      {"group", key.pending().offset().group()},
-                      {"topic_id", IdText(key.pending().offset().topic_id())},
-                      {"partition", key.pending().offset().partition()},
-                      {"producer_id", std::to_string(key.pending().producer_id())}};
+      return of_partition("pending_offset", key.pending().offset(),
+                          {{"producer_id", std::to_string(key.pending().producer_id())}});
+    case v1::GroupRecordKey::kShareGroup:
+      return Document{{"kind", "share_group"}, {"group", key.share_group().group()}};
+    case v1::GroupRecordKey::kShareMember:
+      return of_member("share_member", key.share_member());
+    case v1::GroupRecordKey::kShareAssignment:
+      return of_member("share_assignment", key.share_assignment());
+    case v1::GroupRecordKey::kShareProgress:
+      return of_partition("share_progress", key.share_progress());
+    case v1::GroupRecordKey::kSharePage:
+      return of_partition("share_page", key.share_page().partition(),
+                          {{"slot", key.share_page().slot()}});
     case v1::GroupRecordKey::KEY_NOT_SET:
       break;
   }
@@ -130,6 +145,16 @@ Document ToJson(const v1::GroupOffsetValue& offset) {
           {"committed_unix_ms", offset.committed_unix_ms()}};
 }
 
+// Adds all fields of `message` in Protobuf's JSON, which has 64-bit numbers as strings.
+std::optional<Document> WithFieldsOf(const google::protobuf::Message& message, Document json) {
+  const auto text = MessageAsJson(message, {.has_defaults = true});
+  if (!text.ok()) return std::nullopt;
+  const Document fields = Document::parse(*text, nullptr, /*allow_exceptions=*/false);
+  if (!fields.is_object()) return std::nullopt;
+  json.update(fields);
+  return json;
+}
+
 std::optional<Document> ValueToJson(const v1::GroupRecordValue& value) {
   Document json = {{"version", value.version()}};
   switch (value.value_case()) {
@@ -158,6 +183,18 @@ std::optional<Document> ValueToJson(const v1::GroupRecordValue& value) {
     case v1::GroupRecordValue::kPending:
       json.update(ToJson(value.pending().offset()));
       json["transaction_number"] = value.pending().transaction_number();
+      return json;
+    case v1::GroupRecordValue::kShareGroup:
+      return WithFieldsOf(value.share_group(), json);
+    case v1::GroupRecordValue::kShareMember:
+      return WithFieldsOf(value.share_member(), json);
+    case v1::GroupRecordValue::kShareProgress:
+      return WithFieldsOf(value.share_progress(), json);
+    case v1::GroupRecordValue::kSharePage:
+      return WithFieldsOf(value.share_page(), json);
+    case v1::GroupRecordValue::kShareAssignment:
+      json["member_epoch"] = value.share_assignment().member_epoch();
+      json.update(ToJson(value.share_assignment().partitions()));
       return json;
     case v1::GroupRecordValue::VALUE_NOT_SET:
       break;

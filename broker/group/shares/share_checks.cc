@@ -1,0 +1,86 @@
+#include "broker/group/shares/share_checks.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "broker/group/image.h"
+#include "broker/group/names.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/feature/release.h"
+
+namespace conclave::group {
+
+absl::Status CheckIsNoShareGroup(const GroupRuntime& runtime, const std::string& name,
+                                 v1::ErrorCode wrong_type) {
+  if (runtime.speculative().FindShareGroup(name) == nullptr) return absl::OkStatus();
+  return MakeError(wrong_type, absl::StrCat("group ", name,
+                                            " is a share group, not a consumer group. Choose "
+                                            "another name, or delete the group first"));
+}
+
+absl::Status CheckShareGroupExists(const GroupRuntime& runtime, const std::string& name) {
+  if (runtime.speculative().FindShareGroup(name) != nullptr) return absl::OkStatus();
+  return MakeError(
+      v1::GROUP_ID_NOT_FOUND,
+      absl::StrCat("there is no share group ", name, "; 'conclave group list' shows all groups"));
+}
+
+absl::Status AdmitShareGroup(const GroupRuntime& runtime, const PresentMembers& members,
+                             const std::string& name, v1::ErrorCode wrong_type) {
+  const GroupImage& image = runtime.speculative();
+  if (image.FindShareGroup(name) != nullptr) return absl::OkStatus();
+  RETURN_IF_ERROR(CheckGroupId(name));
+  if (const FeatureLevel level = runtime.config().feature_level(); level < kShareLevel) {
+    return MakeError(v1::UNSUPPORTED_VERSION,
+                     absl::StrCat("share groups need feature level ", kShareLevel,
+                                  ", but the cluster has level ", level,
+                                  ". Upgrade all nodes, and run 'conclave cluster upgrade'"));
+  }
+  if (image.Find(name) != nullptr || members.Count(name) > 0) {
+    return MakeError(wrong_type, absl::StrCat("group ", name,
+                                              " is a consumer group, not a share group. Choose "
+                                              "another name, or delete the group first"));
+  }
+  const auto count = std::ranges::count_if(
+      image.groups(), [](const auto& entry) { return entry.second.share.has_value(); });
+  if (static_cast<size_t>(count) < runtime.config().max_share_groups) return absl::OkStatus();
+  return MakeError(
+      v1::POLICY_VIOLATION,
+      absl::StrCat(
+          "cannot create share group ", name, ": its coordinator has ", count,
+          " share groups, which is the limit. Remove unused ones with 'conclave group delete'"));
+}
+
+absl::Status CheckRoomForProgress(const GroupRuntime& runtime, size_t count) {
+  if (count == 0) return absl::OkStatus();
+  size_t partitions = 0;
+  size_t ranges = 0;
+  for (const auto& [name, group] : runtime.speculative().groups()) {
+    if (!group.share) continue;
+    partitions += group.share->partitions.size();
+    ranges += group.share->ranges;
+  }
+  const auto& config = runtime.config();
+  if (partitions + count <= config.max_share_partitions && ranges < config.max_share_ranges)
+    return absl::OkStatus();
+  return MakeError(
+      v1::POLICY_VIOLATION,
+      absl::StrCat("the share group cannot start in further partitions. Its coordinator stores the "
+                   "progress in ",
+                   partitions, " partitions (limit: ", config.max_share_partitions, "), with ",
+                   ranges, " ranges of unfinished records (limit: ", config.max_share_ranges,
+                   "). Remove unused share groups with 'conclave group delete'"));
+}
+
+absl::Status CheckPartitionExists(const TopicView& topics, const PartitionId& id) {
+  const TopicView::Named* topic = topics.Find(id.topic);
+  if (topic != nullptr && id.index.value() >= 0 && id.index.value() < topic->partitions)
+    return absl::OkStatus();
+  return MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION,
+                   absl::StrCat("partition ", id.index.value(), " of topic ",
+                                topic == nullptr ? id.topic.ToString() : topic->name,
+                                " does not exist, or the coordinator does not know it yet"));
+}
+
+}  // namespace conclave::group

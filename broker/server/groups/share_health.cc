@@ -1,0 +1,79 @@
+#include "broker/server/groups/share_health.h"
+
+#include <cstddef>
+
+#include "absl/strings/str_cat.h"
+#include "common/base/bytes/printable.h"
+
+namespace conclave::broker {
+namespace {
+
+constexpr size_t kMaxShareFindings = 5;
+constexpr Duration kDeletionWarningTime = Duration::Seconds(3600);
+
+using FindingsByGroup = std::map<std::string, v1::HealthFinding>;
+
+v1::HealthFinding DeadLettersFail(const ShareStatus& status) {
+  v1::HealthFinding finding;
+  finding.set_problem(v1::HEALTH_PROBLEM_DEAD_LETTERS_FAIL);
+  finding.set_what(
+      absl::StrCat("share group ", Printable(status.group), " cannot write its dead letters"));
+  finding.set_cause(status.partition.dead_letter_problem());
+  finding.set_next_step(
+      "Repair the topic for dead letters, or change errors.deadletterqueue.topic.name of the "
+      "group. The failed records wait, and the group stops when too many of them wait");
+  return finding;
+}
+
+v1::HealthFinding RecordsDeleted(const ShareStatus& status) {
+  v1::HealthFinding finding;
+  finding.set_problem(v1::HEALTH_PROBLEM_SHARE_RECORDS_DELETED);
+  finding.set_is_warning(true);
+  finding.set_what(absl::StrCat("records were deleted before share group ", Printable(status.group),
+                                " had finished them"));
+  finding.set_cause("retention, compaction or an operator has removed them from the log");
+  finding.set_next_step(
+      "'conclave group describe' shows their number. Start more workers, or give the topic a "
+      "longer retention. If nobody needs the group, delete it");
+  return finding;
+}
+
+void AddToFinding(const ShareStatus& status, v1::HealthFinding (*create)(const ShareStatus&),
+                  FindingsByGroup& findings) {
+  if (!findings.contains(status.group)) {
+    if (findings.size() == kMaxShareFindings) return;
+    findings[status.group] = create(status);
+  }
+  auto& topics = *findings[status.group].mutable_partitions();
+  if (topics.empty() || topics.rbegin()->topic() != status.partition.topic())
+    topics.Add()->set_topic(status.partition.topic());
+  topics.rbegin()->add_partitions(status.partition.partition());
+}
+
+}  // namespace
+
+void ShareHealth::Update(const std::vector<ShareStatus>& statuses, MonotonicTime now) {
+  const auto earlier = std::exchange(deletions_, {});
+  FindingsByGroup failing;
+  FindingsByGroup losing;
+  for (const ShareStatus& status : statuses) {
+    if (!status.partition.dead_letter_problem().empty())
+      AddToFinding(status, DeadLettersFail, failing);
+    const std::pair key(status.group, PartitionIdIn(status.partition));
+    const auto known = earlier.find(key);
+    Deletions& deletions = deletions_[key] =
+        known == earlier.end() ? Deletions{status.stored_deleted, std::nullopt} : known->second;
+    if (!status.partition.has_error()) {
+      const int64_t total = status.partition.totals().deleted();
+      if (std::exchange(deletions.total, total) < total) deletions.grown_at = now;
+    }
+    if (deletions.grown_at && now < *deletions.grown_at + kDeletionWarningTime)
+      AddToFinding(status, RecordsDeleted, losing);
+  }
+  findings_.clear();
+  for (FindingsByGroup* findings : {&failing, &losing}) {
+    for (auto& [name, finding] : *findings) findings_.push_back(std::move(finding));
+  }
+}
+
+}  // namespace conclave::broker

@@ -1,0 +1,42 @@
+#ifndef CONCLAVE_BROKER_SERVER_GROUPS_SHARE_HEALTH_H_
+#define CONCLAVE_BROKER_SERVER_GROUPS_SHARE_HEALTH_H_
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "broker/server/groups/share_status.h"
+#include "common/base/types/time.h"
+#include "common/data/metadata/partition.h"
+#include "conclave/v1/health.pb.h"
+
+namespace conclave::broker {
+
+// Finds the problems of share groups in repeated surveys: dead letters that cannot be written, and
+// records that were deleted within the last hour before a member had finished them. It remembers
+// only the partitions of the last survey. Not thread-safe.
+class ShareHealth {
+ public:
+  // `statuses` must contain all partitions of all share groups that this shard coordinates.
+  void Update(const std::vector<ShareStatus>& statuses, MonotonicTime now);
+
+  // Each problem has one finding for each affected group, but at most five.
+  const std::vector<v1::HealthFinding>& findings() const { return findings_; }
+
+ private:
+  struct Deletions {
+    int64_t total = 0;
+    // Absent: the total has not grown since the first survey.
+    std::optional<MonotonicTime> grown_at;
+  };
+
+  std::map<std::pair<std::string, PartitionId>, Deletions> deletions_;
+  std::vector<v1::HealthFinding> findings_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_GROUPS_SHARE_HEALTH_H_
