@@ -16,6 +16,7 @@ from tls_cluster import TlsCluster
 from waiting import wait_until
 
 NAME = "guarded"
+SHARE_GROUP = "workers"
 NODE_ID = 77
 # The permission that Kafka documents for each API. None: a login is enough.
 KAFKA_RULES = {
@@ -27,9 +28,11 @@ KAFKA_RULES = {
     ("topic", "alter"): "CreatePartitions",
     ("topic", "describe-configs"): "DescribeConfigs",
     ("topic", "alter-configs"): "AlterConfigs IncrementalAlterConfigs",
-    ("group", "read"): "JoinGroup SyncGroup Heartbeat LeaveGroup ConsumerGroupHeartbeat OffsetCommit",
-    ("group", "describe"): "FindCoordinator OffsetFetch DescribeGroups ConsumerGroupDescribe ListGroups",
-    ("group", "delete"): "DeleteGroups OffsetDelete",
+    ("group", "read"): "JoinGroup SyncGroup Heartbeat LeaveGroup ConsumerGroupHeartbeat OffsetCommit "
+                       "ShareGroupHeartbeat ShareFetch ShareAcknowledge AlterShareGroupOffsets",
+    ("group", "describe"): "FindCoordinator OffsetFetch DescribeGroups ConsumerGroupDescribe ListGroups "
+                           "ShareGroupDescribe DescribeShareGroupOffsets",
+    ("group", "delete"): "DeleteGroups OffsetDelete DeleteShareGroupOffsets",
     ("transactional-id", "write"): "AddPartitionsToTxn AddOffsetsToTxn TxnOffsetCommit EndTxn",
     ("transactional-id", "describe"): "DescribeTransactions ListTransactions",
     ("cluster", "alter"): "ElectLeaders AlterPartitionReassignments UnregisterBroker CreateAcls "
@@ -81,6 +84,8 @@ KAFKA_SPECIAL = {
     "IncrementalAlterConfigs": {"name": "retention.ms"},
     "CreateTopics": {"validate_only": True},
     "DescribeTopicPartitions": {"response_partition_limit": 1},
+    "ShareFetch": {"acknowledgement_batches": [], "forgotten_topics_data": []},
+    "ShareAcknowledge": {"share_session_epoch": 1, "acknowledge_types": [1]},
 }
 
 
@@ -139,6 +144,9 @@ class AccessTableTest(unittest.TestCase):
         # TxnOffsetCommit needs the group, too.
         cluster.must("acl", "add", "--user", "has-transactional-id-write", "--user", "lacks-transactional-id-write",
                      "--operation", "read", "--group", NAME)
+        # So does ShareSession. The test of ShareFetch checks that permission.
+        cluster.must("acl", "add", "--user", "nobody", "--user", "has-topic-read", "--user", "lacks-topic-read",
+                     "--operation", "read", "--group", SHARE_GROUP)
         cls.add_user("last", ["--operation", "describe", "--cluster"])
         wait_until(lambda: cls.ask_kafka("last", "DescribeLogDirs") == {"NONE"}, "the broker has the ACLs")
 
@@ -179,7 +187,11 @@ class AccessTableTest(unittest.TestCase):
         request, response = (classes(kind.full_name) for kind in (method.input_type, method.output_type))
         path = f"/{method.containing_service.full_name}/{method.name}"
         call = self.channels[node, client].stream_stream(path, request.SerializeToString, response.FromString)
-        stream = call(iter([fill(request())]), timeout=30)
+        message = fill(request())
+        if method.name == "ShareSession":
+            message.open.group = message.open.member_id = SHARE_GROUP
+            message.acknowledgements.add(topic_id=self.topic_id).ranges.add()
+        stream = call(iter([message]), timeout=30)
         try:
             first = next(stream, response())
             return "OK", set(error_names(first)), str(first)
@@ -235,6 +247,12 @@ class AccessTableTest(unittest.TestCase):
         wait_until(lambda: self.ask_kafka("admin", "FindCoordinator") == {"NONE"} == self.ask_kafka(
             "admin", "OffsetCommit", name=topic, member_id="", generation_id_or_member_epoch=-1), "a group")
 
+    def create_topic(self):
+        """Returns the id of the topic, because a share session has no names."""
+        self.cluster.must("topic", "create", NAME, "--if-not-exists")
+        wait_until(lambda: self.ask_kafka("admin", "Metadata", version=12) == {"NONE"}, "a topic")
+        return dict(self.kafka_fields("admin", "Metadata", version=12))["topic_id"]
+
     def create_transactional_id(self):
         wait_until(lambda: self.ask_kafka("admin", "FindCoordinator", key_type=1) == {"NONE"} == self.ask_kafka(
             "admin", "InitProducerId", transactional_id=NAME, transaction_timeout_ms=1000, producer_id=-1),
@@ -247,8 +265,11 @@ class AccessTableTest(unittest.TestCase):
             self.addCleanup(server.close)
             for method in server.methods():
                 known.add(method.name)
-                if method.name == "ListGroups":
+                # A reset must not take the name for a share group, which would refuse later commits.
+                if method.name in ("ListGroups", "ResetShareOffsets"):
                     self.create_group()
+                if method.name == "ShareSession":
+                    self.topic_id = self.create_topic()
                 if method.name == "ListTransactions":
                     self.create_transactional_id()
                 if method.name == "ListDeletedTopics":
@@ -276,6 +297,8 @@ class AccessTableTest(unittest.TestCase):
         if client:
             tls.load_cert_chain(cls.path(client, "tls.crt"), cls.path(client, "tls.key"))
         with KafkaConnection(cls.cluster.brokers[0].settings["kafka.listener"], tls) as connection:
+            if api == "ShareAcknowledge":
+                connection.ask("ShareFetch", **KAFKA_VALUES, **KAFKA_SPECIAL["ShareFetch"])
             return connection.ask(api, **{**KAFKA_VALUES, **KAFKA_SPECIAL.get(api, {}), **values})
 
     @classmethod
@@ -288,6 +311,9 @@ class AccessTableTest(unittest.TestCase):
             return ("group_id", NAME.encode()) not in self.kafka_fields(client, api)
         if api == "ListTransactions":
             return ("transactional_id", NAME.encode()) not in self.kafka_fields(client, api, duration_filter=-1)
+        if api == "ShareAcknowledge":
+            # A user who may not read the group has got no session.
+            return bool({"GROUP_AUTHORIZATION_FAILED", "SHARE_SESSION_NOT_FOUND"} & self.ask_kafka(client, api))
         if (api, client) == ("TxnOffsetCommit", "nobody"):
             resource = "group"
         code = "CLUSTER" if api == "InitProducerId" else resource.upper().replace("-", "_")

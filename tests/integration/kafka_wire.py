@@ -39,11 +39,13 @@ class Codec:
 
     def write(self, values, fields=None):
         """A field without a value gets one from `values`, by its name, at any depth. An array of
-        structs has one element. Other fields are null, empty or zero."""
+        structs has one element, unless its value is []. Other fields are null, empty or zero."""
         out = b""
         for field in self.present(self._message.fields if fields is None else fields):
             value = values.get(field.name)
-            if field.is_struct and field.is_array:
+            if field.is_array and value == []:
+                out += self.length(0, "array")
+            elif field.is_struct and field.is_array:
                 out += self.length(1, "array") + self.write(values, self._message.structs[field.type])
             elif field.is_struct:
                 out += b"\xff"

@@ -225,6 +225,16 @@ TEST_F(HealthTest, ADeadVoterWithANewDirectoryShouldBeReplaced) {
             std::string::npos);
 }
 
+TEST_F(HealthTest, PassesOnTheFindingsOfShareGroups) {
+  v1::DescribeBrokerResponse answer;
+  answer.set_broker_id(2);
+  answer.add_share_findings()->set_problem(v1::HEALTH_PROBLEM_DEAD_LETTERS_FAIL);
+  answers_[BrokerId(2)] = answer;
+  const auto health = Health();
+  ASSERT_EQ(health.findings_size(), 1);
+  EXPECT_EQ(health.findings(0).problem(), v1::HEALTH_PROBLEM_DEAD_LETTERS_FAIL);
+}
+
 TEST_F(HealthTest, WarnsOfTooManyProducers) {
   v1::DescribeBrokerResponse answer;
   answer.set_broker_id(2);

@@ -54,6 +54,17 @@ TEST(GroupRecordTextTest, DecodesAnOffset) {
   EXPECT_EQ(Shown(key.SerializeAsString(), std::nullopt)["value"], Json(nullptr));
 }
 
+TEST(GroupRecordTextTest, DecodesAPageOfAShareGroup) {
+  v1::GroupRecordKey key;
+  key.mutable_share_page()->set_slot(2);
+  v1::GroupRecordValue value;
+  value.mutable_share_page()->add_ranges()->set_count(3);
+  const Json json = Shown(key.SerializeAsString(), value.SerializeAsString());
+  EXPECT_EQ(json["key"]["kind"], "share_page");
+  EXPECT_EQ(json["key"]["slot"], 2);
+  EXPECT_EQ(json["value"]["ranges"][0]["count"], 3);
+}
+
 TEST(GroupRecordTextTest, DecodesAGeneration) {
   v1::GroupRecordKey key;
   key.mutable_classic()->set_group("g");
