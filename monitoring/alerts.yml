@@ -96,6 +96,44 @@ groups:
             These records were deleted before the group had read them. Give the topic a longer
             retention, and see 'A consumer group falls behind' in docs/operations.md.
 
+      # --- Share groups. Their series move with the coordinator, so the rules drop the instance.
+      - alert: ConclaveShareGroupFallsBehind
+        # An old record alone is normal, because it may have a long lock or a retry delay.
+        expr: >-
+          max by (job, group, topic) (conclave_share_oldest_record_seconds) > 300
+          and max by (job, group, topic) (conclave_share_unfinished_records{state="waiting"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Share group {{ $labels.group }} is more than 5 minutes behind in {{ $labels.topic }}"
+          description: >-
+            Its workers are too slow, fail, or do not run. Run 'conclave group describe GROUP', and
+            see 'A share group has a problem' in docs/operations.md.
+
+      - alert: ConclaveDeadLettersFail
+        expr: >-
+          max by (job, group, topic) (conclave_share_unfinished_records{state="archiving"}) > 0
+          unless max by (job, group, topic)
+          (increase(conclave_share_finished_records_total{outcome="dead_letter"}[5m])) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Share group {{ $labels.group }} does not write its dead letters"
+          description: >-
+            The failed records wait, and the group stops when too many of them wait. Run
+            'conclave cluster health', and see 'A share group has a problem' in docs/operations.md.
+
+      - alert: ConclaveShareGroupLosesRecords
+        expr: >-
+          max by (job, group, topic, outcome)
+          (increase(conclave_share_finished_records_total{outcome=~"deleted|discarded"}[15m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Unprocessed records of share group {{ $labels.group }} were {{ $labels.outcome }}"
+          description: >-
+            No worker has accepted these records, and they have no dead letters. See
+            'A share group has a problem' in docs/operations.md.
+
       # --- Transactions
       - alert: ConclaveTransactionDelayed
         expr: conclave_delayed_transactions > 0

@@ -392,6 +392,29 @@ tests:
         exp_samples:
           - {labels: '{alertname="ConclaveGroupMissesRecords", instance="b1"}', value: 1}
 
+  - name: Share groups with problems, but not one that only retries and writes dead letters
+    interval: 15s
+    input_series:
+      - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x80}
+      - {series: 'conclave_share_oldest_record_seconds{job="conclave", instance="b1", group="bad", topic="t"}', values: 400x80}
+      - {series: 'conclave_share_unfinished_records{job="conclave", instance="b1", group="bad", topic="t", state="waiting"}', values: 7x80}
+      - {series: 'conclave_share_unfinished_records{job="conclave", instance="b1", group="bad", topic="t", state="archiving"}', values: 2x80}
+      - {series: 'conclave_share_finished_records_total{job="conclave", instance="b1", group="bad", topic="t", outcome="dead_letter"}', values: 3x80}
+      - {series: 'conclave_share_finished_records_total{job="conclave", instance="b1", group="bad", topic="t", outcome="deleted"}', values: 0x19 5x60}
+      - {series: 'conclave_share_oldest_record_seconds{job="conclave", instance="b1", group="good", topic="t"}', values: 400x80}
+      - {series: 'conclave_share_unfinished_records{job="conclave", instance="b1", group="good", topic="t", state="waiting"}', values: 0x80}
+      - {series: 'conclave_share_unfinished_records{job="conclave", instance="b1", group="good", topic="t", state="archiving"}', values: 2x80}
+      - {series: 'conclave_share_finished_records_total{job="conclave", instance="b1", group="good", topic="t", outcome="dead_letter"}', values: 0+1x80}
+      - {series: 'conclave_share_finished_records_total{job="conclave", instance="b1", group="good", topic="t", outcome="deleted"}', values: 5x80}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 4m45s, exp_samples: []}
+      - expr: *firing
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="ConclaveShareGroupFallsBehind"}', value: 1}
+          - {labels: '{alertname="ConclaveDeadLettersFail"}', value: 1}
+          - {labels: '{alertname="ConclaveShareGroupLosesRecords"}', value: 1}
+
   # --- Requests
   - name: Slow requests to produce for 5 minutes, but not fetches that wait for records
     interval: 15s
