@@ -54,8 +54,7 @@ void ConnectionShareSession::Open(const std::string& group, const std::string& m
   caller.memory_share = nullptr;
   // The connection checks the present token before each request. The locks must outlast the first
   // one.
-  caller.login.token_expiry =
-      environment_.executor.clock().WallNow() + Duration::Seconds(10 * 365 * 86400);
+  caller.login.token_expiry = WallTime::FromUnixMillis(INT64_MAX);
   MessageHandler<share_methods::SessionResponse>& handler = *this;
   stream_.emplace(environment_.methods, share_methods::kShareSessionWithPayloads, std::move(caller),
                   environment_.executor, handler);
