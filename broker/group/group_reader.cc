@@ -12,6 +12,7 @@
 #include "broker/group/pending_offsets.h"
 #include "broker/group/rebalance.h"
 #include "broker/group/records.h"
+#include "broker/group/shares/share_checks.h"
 #include "broker/group/shares/share_descriptions.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
@@ -73,6 +74,8 @@ Reply GroupReader::ReplyTo(const RuntimeTypes::Read& read) const {
     return reply;
   }
   if (const auto* describe = std::get_if<v1::DescribeShareOffsetsRequest>(&read.what)) {
+    if (describe->topics().empty())
+      reply.status = CheckShareGroupExists(runtime_, describe->group());
     reply.response = DescribeStoredProgress(runtime_.committed(), runtime_.topics(), *describe);
     return reply;
   }

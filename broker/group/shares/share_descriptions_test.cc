@@ -14,6 +14,8 @@ namespace {
 using ShareDescriptionsTest = ShareHarness;
 
 TEST_F(ShareDescriptionsTest, ShowsMembersAndStartOffsets) {
+  Offsets();
+  EXPECT_EQ(code(), v1::GROUP_ID_NOT_FOUND);
   Reset(8);
   Heartbeat("a", 0);
   v1::DescribeGroupsRequest describe;

@@ -150,16 +150,14 @@ v1::ShareHeartbeatResponse ShareMembership::ResponseTo(
   const ShareMember* member = Find({heartbeat.group(), heartbeat.member_id()});
   response.set_member_epoch(member == nullptr ? kLeaveEpoch : member->epoch.value());
   if (member == nullptr) return response;
-  const bool reads_all = member->subscription->reads_all_partitions;
   Duration interval = runtime_.config().heartbeat_interval;
-  if (!reads_all) {
+  if (!member->subscription->reads_all_partitions) {
     const Duration longest =
         runtime_.config().share_config_of_group(heartbeat.group()).heartbeat_interval;
     interval = member->assignment.empty() ? std::min(interval, longest) : longest;
   }
   response.set_heartbeat_interval_ms(static_cast<int32_t>(interval.milliseconds()));
-  // The epoch of a member that reads all partitions does not change with its topics.
-  if (reads_all || heartbeat.has_topics() || response.member_epoch() != heartbeat.member_epoch())
+  if (heartbeat.has_topics() || response.member_epoch() != heartbeat.member_epoch())
     *response.mutable_assignment() = AssignmentOf(*member, runtime_.topics());
   return response;
 }
@@ -180,6 +178,13 @@ void ShareMembership::RemoveMembers(const std::string& group,
 
 void ShareMembership::FollowTopics(const std::string& group, Now now) {
   RecordWriter writer = runtime_.NewWriter(now);
+  const ShareGroup& stored = *writer.image().FindShareGroup(group);
+  for (const auto& [id, member] : stored.members) {
+    // The coordinator does not know which partitions such a member has seen. With a new epoch, the
+    // member gets them again.
+    if (member.subscription->reads_all_partitions)
+      writer.Put(RecordOfShareAssignment(group, id, NextShareEpoch(stored), {}));
+  }
   ReassignShares(writer, group, runtime_.topics());
   runtime_.Finish(writer, {}, now);
 }

@@ -24,6 +24,7 @@ TEST_F(ShareMembershipTest, KafkasMembersDivideThePartitionsAndOthersGetAll) {
   // That response may have been lost.
   EXPECT_EQ(AssignedCount(Heartbeat("a", 1)), 1);
   EXPECT_FALSE(Heartbeat("a", 2).has_assignment());
+  EXPECT_FALSE(Heartbeat("all", 3).has_assignment());
   SetTopic("t", 6);
   EXPECT_EQ(AssignedCount(Heartbeat("a", 2)), 3);
   EXPECT_EQ(AssignedCount(Heartbeat("all", 3)), 6);
@@ -39,7 +40,7 @@ TEST_F(ShareMembershipTest, MembersSurviveAFailoverUntilTheirSessionsExpire) {
   FailOver();
   EXPECT_EQ(Reset(0), v1::NON_EMPTY_GROUP);
   EXPECT_EQ(Heartbeat("a", 1).heartbeat_interval_ms(), 5000);
-  EXPECT_EQ(log().size(), 2u);
+  EXPECT_FALSE(Heartbeat("a", 1).has_assignment());
   Wait(Duration::Seconds(10));
   Heartbeat("all", 2);
   EXPECT_EQ(code(), v1::UNKNOWN_MEMBER_ID);

@@ -141,6 +141,8 @@ DescribeShareGroupOffsetsResponse ToKafka(
     const auto& result = results.at(response.groups.size());
     auto& out = response.groups.emplace_back();
     out.group_id = group->group_id;
+    // For Kafka, an unknown group is one without offsets.
+    if (ErrorCodeOf(result.status()) == v1::GROUP_ID_NOT_FOUND) continue;
     SetShareError(ErrorFromStatus(result.status()), out);
     if (result.ok())
       out.topics = group->topics ? NamedShareTopics(*group, *result) : AllShareTopics(*result);
