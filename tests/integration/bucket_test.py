@@ -203,6 +203,21 @@ class BucketTest(unittest.TestCase):
         self.assertIn("restored from this bucket already", repeated.stdout)
         self.assertIn("the ACLs of this cluster have no effect", repeated.stderr)
 
+    def test_share_groups_continue_after_a_restore(self):
+        def take(cluster, topic, count):
+            return sorted(cluster.must("consume", topic, "--share-group", "q", "--count", count).split())
+
+        old = self.fill_for_restore()
+        self.wait_until_only_in_bucket(old, "t", 100)
+        taken = take(old, "t", 40)
+        take(old, "plain", 5)
+        old.must("bucket", "flush")
+        new = self.start(restore=("--restore", "--yes"))
+        self.produce(new, "plain", 100, 115)
+        self.assertEqual(sorted(taken + take(new, "t", 60)), values(0, 100))
+        # The backup has the group's progress in this topic, but not its records.
+        self.assertEqual(take(new, "plain", 15), values(100, 115))
+
     def test_a_restore_removes_the_members_that_are_beyond_its_end(self):
         old = self.start()
         self.create(old, "plain", [])

@@ -105,11 +105,15 @@ class PlainLinkTest(LinkCase):
         self.new.must("link", "promote", "ledger", "--force", "--yes")
         self.old.restart("broker-1")
         write(self.old, "ledger", 3, "lost")
+        self.old.must("consume", "ledger", "--share-group", "jobs", "--count", 23)
         write(self.new, "ledger", 5, "kept")
         back = ("link", "create", "back", *origin(self.new), "--topics", "ledger", "--take-over")
         self.refused(self.old, "  ledger\n", *back)
         self.old.must(*back, "--yes")
         self.expect_copy(self.new, self.old, "back", "ledger")
+        # The share group has finished other records at three of these offsets.
+        self.assertCountEqual(self.old.must("consume", "ledger", "--share-group", "jobs", "--count", 5).split(),
+                              [f"kept-{i}" for i in range(5)])
 
     def test_the_way_back_names_the_records_that_the_old_cluster_has_deleted(self):
         self.link("trail")

@@ -76,6 +76,7 @@ class ShareTest : public FetchTest {
     Replay(metadata_testing::BatchOf()
                .Cluster(ClusterId::FromRandom(1, 1))
                .Register(1)
+               .Fenced(1, 1, false)
                .Topic(TopicNumber(2), "dead")
                .Whole(TopicNumber(2), 0, metadata_testing::PartitionOn({1})));
     metadata_testing::BatchOf upgrade;
@@ -168,8 +169,9 @@ class ShareTest : public FetchTest {
     return response;
   }
 
-  template <class Answer>
-  auto Later(Answer answer) {
+  template <class Request, class Result>
+  std::function<void(Request, std::function<void(const Result&)>)> Later(
+      Result (ShareTest::*answer)(const Request&)) {
     return [this, answer](auto request, auto done) {
       world_.executor.PostAfter(Duration::Milliseconds(1),
                                 [=, this] { done((this->*answer)(request)); });

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "common/base/error/error.h"
+#include "common/data/config/group_config.h"
 #include "common/data/metadata/acl.h"
 #include "common/data/metadata/testing.h"
 #include "common/network/rpc/admin_methods.h"
@@ -22,6 +23,7 @@
 #include "common/network/rpc/produce_payloads.h"
 #include "common/network/rpc/security_methods.h"
 #include "common/network/rpc/server.h"
+#include "common/network/rpc/share_payloads.h"
 #include "common/network/rpc/transaction_methods.h"
 #include "conclave/v1/bucket.pb.h"
 #include "gtest/gtest.h"
@@ -207,6 +209,39 @@ class Operations : public Scenario {
     EXPECT_EQ(Try(group_methods::kDescribeGroups, describe).groups_size(), 1);
   }
 
+  void TryShareGroups() {
+    const auto with_group = [group = FindGroup("queue")](auto request) {
+      request.set_group(group);
+      return request;
+    };
+    auto reset = with_group(v1::ResetShareOffsetsRequest());
+    reset.add_offsets()->set_topic("t");
+    Try(share_methods::kResetShareOffsets, reset);
+    EXPECT_GT(
+        Try(share_methods::kDescribeShareOffsets, with_group(v1::DescribeShareOffsetsRequest()))
+            .partitions()
+            .at(0)
+            .waiting(),
+        0);
+    auto join = with_group(v1::ShareHeartbeatRequest());
+    join.set_member_id("m");
+    join.mutable_topics()->add_names("t");
+    EXPECT_GT(Try(share_methods::kShareHeartbeat, join).member_epoch(), 0);
+    v1::ShareSessionRequest session;
+    (*session.mutable_open() = with_group(v1::ShareSessionOptions())).set_member_id("m");
+    session.add_added()->set_topic_id(cluster_.IdOf("t", 0).topic.ToBytes());
+    session.set_credit(1);
+    EXPECT_EQ(TryStream(share_methods::kShareSessionWithPayloads, session)
+                  .message.deliveries()
+                  .at(0)
+                  .records_size(),
+              1);
+    TryRefusal(share_methods::kDeleteShareOffsets, with_group(v1::DeleteShareOffsetsRequest()));
+    TryMethodOfBrokers(share_methods::kClaimShareProgress);
+    TryMethodOfBrokers(share_methods::kStoreShareProgress);
+    TryMethodOfBrokers(share_methods::kInspectSharePartitions);
+  }
+
   void TryKafkaGroups() {
     v1::ConsumerHeartbeatRequest poll;
     poll.set_group(FindGroup("polling"));
@@ -260,7 +295,7 @@ class Operations : public Scenario {
     Try(admin_methods::kAlterGroupConfigs, of_group);
     EXPECT_EQ(
         Try(admin_methods::kDescribeGroupConfigs, v1::DescribeGroupConfigsRequest()).configs_size(),
-        1);
+        std::ssize(GroupSettings().definitions()));
     Try(admin_methods::kAlterBalance, v1::AlterBalanceRequest());
     EXPECT_EQ(Try(admin_methods::kGetBalance, v1::GetBalanceRequest()).brokers_size(), 3);
     v1::DecommissionBrokerRequest decommission;
@@ -429,6 +464,7 @@ TEST_P(Operations, CanBeCalledWithoutGrpcAndRefusedByPrincipal) {
   TryHealth();
   TryGroups();
   TryKafkaGroups();
+  TryShareGroups();
   TryAdministration();
   TrySecurity();
   TryTransactions();

@@ -1,13 +1,43 @@
 #include "tests/simulation/cluster/queues/queue_ledger.h"
 
 #include <algorithm>
-#include <set>
+#include <string_view>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "common/base/types/ids.h"
+#include "common/data/record/batch_filter.h"
+#include "common/data/record/dead_letter_headers.h"
 
 namespace conclave::cluster_sim {
+
+namespace {
+
+// Returns the values of the dead letters, by the records that their headers name.
+std::multimap<QueueLedger::Key, std::string> ReadDeadLetters(Cluster& cluster) {
+  const char* topic = QueueLedger::kDeadLetters;
+  const broker::Replica& leader =
+      *cluster.plane().FindReplica(cluster.LeaderOf(topic, 0), cluster.IdOf(topic, 0));
+  std::multimap<QueueLedger::Key, std::string> letters;
+  for (Offset next; next < leader.high_watermark();) {
+    const log::LogRead batch =
+        leader.log().Read(next, /*max_bytes=*/1, leader.high_watermark()).value();
+    next = batch.next_offset;
+    const absl::Status read = VisitRecords(batch.batches, [&](const RecordView& letter) {
+      std::map<std::string_view, std::string> headers;
+      for (const HeaderView& header : letter.headers)
+        headers[header.key] = header.value.value_or("");
+      const QueueLedger::Key key{headers[kDeadLetterTopicHeader],
+                                 std::stoi(headers[kDeadLetterPartitionHeader]),
+                                 std::stoll(headers[kDeadLetterOffsetHeader])};
+      letters.emplace(key, letter.value.value_or(""));
+    });
+    if (!read.ok()) cluster.Break("a dead letter is malformed");
+  }
+  return letters;
+}
+
+}  // namespace
 
 void QueueLedger::Require(bool holds, const char* violation, const Key& key) {
   if (!holds)
@@ -43,8 +73,7 @@ void QueueLedger::Confirmed(const Key& key, v1::AcknowledgeType type, bool is_ka
 }
 
 void QueueLedger::CheckFinal(const std::string& topic, int partition) {
-  const auto letters = cluster_.ReadAll(kDeadLetters, 0);
-  const std::set<std::optional<std::string>> dead(letters.begin(), letters.end());
+  const std::multimap<Key, std::string> dead = ReadDeadLetters(cluster_);
   Key key{topic, partition, -1};
   for (const std::optional<std::string>& value : cluster_.ReadAll(topic, partition)) {
     ++key.offset;
@@ -54,7 +83,8 @@ void QueueLedger::CheckFinal(const std::string& topic, int partition) {
       continue;
     const Entry& entry = entries_[key];
     Require(entry.value.empty() || entry.value == value, "a job differs from its record", key);
-    if (dead.contains(value)) {
+    if (dead.contains(key)) {
+      Require(dead.find(key)->second == value, "a dead letter differs from its record", key);
       coverage_.Count("dead letters");
       Require(entry.confirmed != v1::ACKNOWLEDGE_TYPE_ACCEPT,
               "an accepted record has a dead letter", key);

@@ -42,7 +42,7 @@ class QueueLedger {
   // Kafka's protocol also confirms an acknowledgement of a record that another member has finished.
   void Confirmed(const Key& key, v1::AcknowledgeType type, bool is_kafka);
 
-  // Call this when the group has finished the partition. Its values must be unique.
+  // Call this when the group has finished the partition.
   void CheckFinal(const std::string& topic, int partition);
   std::vector<Key> DeliveredIn(const std::string& topic) const;
 
