@@ -311,9 +311,6 @@ class AccessTableTest(unittest.TestCase):
             return ("group_id", NAME.encode()) not in self.kafka_fields(client, api)
         if api == "ListTransactions":
             return ("transactional_id", NAME.encode()) not in self.kafka_fields(client, api, duration_filter=-1)
-        if api == "ShareAcknowledge":
-            # A user who may not read the group has got no session.
-            return bool({"GROUP_AUTHORIZATION_FAILED", "SHARE_SESSION_NOT_FOUND"} & self.ask_kafka(client, api))
         if (api, client) == ("TxnOffsetCommit", "nobody"):
             resource = "group"
         code = "CLUSTER" if api == "InitProducerId" else resource.upper().replace("-", "_")

@@ -217,6 +217,11 @@ ErrorCode BeginShareRequest(const Request& request, Exchange& exchange,
       ToValidUtf8(member_id) != member_id ||
       !CheckPartitionCount(request.topics, &Request::Topic::partitions).ok())
     return ErrorCode::kInvalidRequest;
+  // As in Kafka, a denial comes before the errors of the session, after which a client would retry.
+  const absl::Status allowed = exchange.connection().access.permissions().Check(
+      v1::ACL_OPERATION_READ, v1::RESOURCE_TYPE_GROUP, group);
+  if (ErrorCodeOf(allowed) == v1::GROUP_AUTHORIZATION_FAILED)
+    return ErrorCode::kGroupAuthorizationFailed;
   if (const ErrorCode invalid = CheckShareRequest(request); invalid != ErrorCode::kNone)
     return invalid;
   std::shared_ptr<ConnectionShareSession>& session = exchange.connection().share_session;

@@ -37,10 +37,11 @@ bool DeadLetterBatch::Add(const share::SharePartition::DeadLetters& letters, Off
   AddLetterHeader(letter, kDeadLetterOffsetHeader, offset.value());
   AddLetterHeader(letter, kDeadLetterGroupHeader, origin_.group);
   AddLetterHeader(letter, kDeadLetterDeliveryCountHeader, letters.delivery_count);
+  // These are Kafka's texts, because a program can tell the two reasons apart only by them.
   AddLetterHeader(letter, kDeadLetterMessageHeader,
                   letters.reason == share::ArchiveReason::kRejected
-                      ? "A member has rejected the record."
-                      : "The record has reached the delivery limit.");
+                      ? "Offset rejected by client."
+                      : "Offset delivery count exceeded the threshold.");
   if (original.ok() &&
       (BytesInBatch(letter) + BytesInBatch(**original) + int64_t{kBatchHeaderBytes} > max_bytes_ ||
        letter.headers_size() + (*original)->headers_size() > kMaxRecordHeaders))
