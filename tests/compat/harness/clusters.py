@@ -187,6 +187,10 @@ class KafkaCluster(_Cluster):
             "offsets.topic.replication.factor": replicas, "offsets.topic.num.partitions": 4,
             "transaction.state.log.replication.factor": replicas,
             "transaction.state.log.num.partitions": 4, "transaction.state.log.min.isr": in_sync,
+            "share.coordinator.state.topic.replication.factor": replicas,
+            "share.coordinator.state.topic.num.partitions": 4,
+            "share.coordinator.state.topic.min.isr": in_sync,
+            "group.share.min.record.lock.duration.ms": 1000,
             "log.cleaner.dedupe.buffer.size": 8 << 20,
             **{key: value.format(node=node) if isinstance(value, str) else json.dumps(value)
                for key, value in settings.items()}})

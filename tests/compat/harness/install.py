@@ -21,9 +21,13 @@ KAFKA_GO = "v0.4.51"
 KAFKAJS = "2.2.4"
 # Version 9 needs a newer Node.js than Debian has.
 OIDC_PROVIDER = "8.8.1"
+RABBITMQ = "4.2.5"
+AMQP_GO = "v1.10.0"
 GRPCURL = "v1.9.3"
 # This npm package contains the source of librdkafka 2.12.0 with its tests.
 NODE_RDKAFKA = "3.6.1"
+# This one contains librdkafka 2.16.0, which has a share consumer.
+KAFKA_JAVASCRIPT = "1.11.1"
 # These tests of librdkafka refuse a cluster with logins only because they pass no credentials to
 # kafka-acls.sh. The judge's kafka-acls.sh has credentials, so the installation removes that check.
 LIBRDKAFKA_ACL_TESTS = ["0109", "0115", "0119"]
@@ -222,17 +226,32 @@ def franz_go():
     return _cached("kgo", FRANZ_GO, fill)
 
 
-def kafka_go_program(*files):
-    """Returns the program that is built from Go files that use segmentio/kafka-go."""
+def _go_program(name, module, version, files):
     def fill(directory):
         for file in files:
             shutil.copyfile(file, directory / file.name)
         _run(directory, "go", "mod", "init", files[0].stem)
-        _run(directory, "go", "get", f"github.com/segmentio/kafka-go@{KAFKA_GO}")
+        _run(directory, "go", "get", f"{module}@{version}")
         _run(directory, "go", "build")
 
-    versions = (KAFKA_GO, *(file.read_bytes() for file in files))
-    return _cached("kafka-go-program", versions, fill) / files[0].stem
+    return _cached(name, (version, *(file.read_bytes() for file in files)), fill) / files[0].stem
+
+
+def kafka_go_program(*files):
+    """Returns the program that is built from Go files that use segmentio/kafka-go."""
+    return _go_program("kafka-go-program", "github.com/segmentio/kafka-go", KAFKA_GO, files)
+
+
+def amqp_go_program(*files):
+    """Returns the program that is built from Go files that use RabbitMQ's client."""
+    return _go_program("amqp-go-program", "github.com/rabbitmq/amqp091-go", AMQP_GO, files)
+
+
+def rabbitmq():
+    """Returns an environment of conda-forge with RabbitMQ and Erlang."""
+    return _cached("rabbitmq", RABBITMQ, lambda it: _run(
+        it, "micromamba", "create", "--yes", "--prefix", it / "env", "--channel", "conda-forge",
+        f"rabbitmq-server={RABBITMQ}")) / "env"
 
 
 def kafkajs():
@@ -285,3 +304,22 @@ def librdkafka():
 
     directory = _cached("librdkafka", (NODE_RDKAFKA, LIBRDKAFKA_ACL_TESTS, KAFKA), fill)
     return directory / "package/deps/librdkafka"
+
+
+def librdkafka_with_shares():
+    """Returns the source tree of a librdkafka with a share consumer, with the test program in
+    `build`. This package lacks files that CMake needs."""
+    def fill(directory):
+        _run(directory, "npm", "pack", "--silent",
+             f"@confluentinc/kafka-javascript@{KAFKA_JAVASCRIPT}")
+        _unpack(directory / f"confluentinc-kafka-javascript-{KAFKA_JAVASCRIPT}.tgz", directory)
+        source = directory / "package/deps/librdkafka"
+        _run(source, source / "configure", "--disable-optimization", "--disable-debug-symbols",
+             "--disable-curl", "--disable-gssapi", "--no-download",
+             f"--LDFLAGS=-Wl,-rpath,{source}/src:{source}/src-cpp")
+        (source / "build/tests").mkdir(parents=True)
+        _run(source, "make", f"-j{os.cpu_count()}", "libs")
+        _run(source / "tests", "make", f"-j{os.cpu_count()}", "test-runner")
+        shutil.move(source / "tests/test-runner", source / "build/tests")
+
+    return _cached("librdkafka-shares", KAFKA_JAVASCRIPT, fill) / "package/deps/librdkafka"

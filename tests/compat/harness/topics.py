@@ -106,6 +106,12 @@ def coordinator(cluster, key, key_type=0):
     return wait_until(find, f"{key} has a coordinator")
 
 
+def wait_for_coordinators(cluster):
+    """Makes a new cluster create the topic of the group coordinators, and waits until they serve."""
+    for number in range(200):
+        ask_coordinator(cluster, f"group-{number}", "offset_fetch", 7, topics=None)
+
+
 def ask_coordinator(cluster, group, api, version, /, **fields):
     """Repeats a request until the coordinator of the group is ready."""
     def ask():

@@ -11,14 +11,14 @@ from pathlib import Path
 
 import install
 from questions import (administration, classic_groups, consumer_groups, fetching, group_offsets,
-                       interview, producing, replicas, settings, transactions)
+                       interview, producing, replicas, settings, share_groups, transactions)
 from session import describe_failure, in_parallel
 from table import FAILED, PASSED, SKIPPED, read_list
 
 # For each cluster: its brokers, how many scripts run at once, and the modules with the scripts.
 # Kafka verifies the batches of several transactions together, and then mixes up their error codes.
 _CLUSTERS = [(1, 4, [administration, settings, producing, fetching, group_offsets, classic_groups,
-                     consumer_groups]),
+                     consumer_groups, share_groups]),
              (1, 1, [transactions]),
              (3, 1, [replicas])]
 _ACCEPTED = read_list(Path(interview.__file__).with_name("accepted.txt"))

@@ -7,6 +7,7 @@ end with "@tls". The test of transactions runs a second time with the first tran
 import functools
 
 import install
+import topics
 from session import Skipped, lines_about
 
 _RECORDS = 5000
@@ -50,6 +51,8 @@ def judge(session):
              if test not in _WITH_SCRAM and session.admit(test)}
     if tests:
         with session.cluster_with_transactions(2) as cluster:
+            # franz-go does not repeat AlterShareGroupOffsets while a coordinator starts.
+            topics.wait_for_coordinators(cluster)
             session.run(tests, cluster, jobs=4)
     if session.admit("TestTxnEtl@v1"):
         with session.cluster_with_transactions(1) as cluster:

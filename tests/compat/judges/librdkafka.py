@@ -1,7 +1,8 @@
 """Runs those of librdkafka's own tests that need a broker, each in its own process.
 
 A test that subscribes runs a second time with the consumer protocol (KIP-848). Its name then ends
-with "@848". The tests of logins and of denials run against a secured cluster."""
+with "@848". The tests of logins and of denials run against a secured cluster. The tests of
+the share consumer come from a newer version."""
 
 import functools
 import itertools
@@ -96,6 +97,16 @@ def _run_test(session, source, scenario, name, env, cluster):
             reason[1].rstrip(" ]") if reason else "it is for another scenario or group protocol")
 
 
+def _judge_share_consumer(session):
+    source = install.librdkafka_with_shares()
+    tests = {name: functools.partial(_run_test, session, source, "default", name, env)
+             for name, env in _tests(source, "default", "classic")
+             if "share_consumer" in name and session.admit(name)}
+    if tests:
+        with session.cluster(3, {"num.partitions": 4}) as cluster:
+            session.run(tests, cluster, jobs=len(tests))
+
+
 def judge(session):
     source = install.librdkafka()
 
@@ -116,3 +127,5 @@ def judge(session):
 
     # The two runs of a test need separate clusters, because their patterns match the same topics.
     in_parallel(run_on_own_cluster, itertools.product(_SCENARIOS, ["classic", "consumer"]), jobs=2)
+    if session.may_admit("017") or session.may_admit("018"):
+        _judge_share_consumer(session)

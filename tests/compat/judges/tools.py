@@ -11,6 +11,7 @@ from transactional_producer import TransactionalProducer
 from waiting import wait_until
 
 _GROUPS = "consumer.group.ConsumerGroupCommand"
+_SHARE_GROUPS = "consumer.group.ShareGroupCommand"
 _REASSIGN = "reassign.ReassignPartitionsCommand"
 
 
@@ -314,6 +315,74 @@ def verifiable_848(it):
     _verifiable(it, "consumer")
 
 
+def _start_at_earliest(it, group):
+    it.run("ConfigCommand", f"--alter --group {group} --add-config share.auto.offset.reset=earliest",
+           "Completed")
+
+
+def kafka_share_groups(it):
+    group = topic = it.filled_topic("shares")
+    both, row = f"--group {group} --topic {topic}", rf"^{group}\s+{topic}\s+0\s+"
+    _start_at_earliest(it, group)
+    it.run("consumer.ConsoleShareConsumer", f"{both} --max-messages 4", r"\A0\n1\n2\n3\n\Z")
+    it.run(_SHARE_GROUPS, "--list --state", rf"^{group}\s+Empty")
+    it.run("GroupsCommand", "--list --share", rf"^{group}\s+Share\s+share")
+    it.run(_SHARE_GROUPS, f"--describe --group {group}", row + r"4\s+6\s")
+    it.run(_SHARE_GROUPS, f"--reset-offsets {both} --to-earliest --execute", row + "0")
+    it.run(_SHARE_GROUPS, f"--describe --group {group}", row + r"0\s+10\s")
+    it.run(_SHARE_GROUPS, f"--delete-offsets {both}", "Successful")
+    it.run(_SHARE_GROUPS, f"--delete --group {group}", "was successful")
+
+
+def console_share_consumer(it):
+    group = topic = it.filled_topic("console-shares")
+    _start_at_earliest(it, group)
+    options = f"--group {group} --topic {topic} --formatter-property print.delivery=true"
+    for count, action in ((1, "--release"), (2, "--reject")):
+        expect_equal(it.run("consumer.ConsoleShareConsumer", f"{options} --max-messages 10 {action}"),
+                     "".join(f"Delivery:{count}\t{i}\n" for i in range(10)), "the records")
+    topics.write(it.cluster, topic, 0, [b"last"], round(time.time() * 1000))
+    it.run("consumer.ConsoleShareConsumer", f"{options} --max-messages 1", r"\ADelivery:1\tlast$")
+
+
+def _fill_partitions(it, topic, count):
+    """Creates a topic with three partitions, each with `count` records in batches of 100."""
+    topics.create(it.cluster, topic, 3)
+    for partition in range(3):
+        for _ in range(count // 100):
+            topics.write(it.cluster, topic, partition, [b"v"] * 100, round(time.time() * 1000))
+    return topic
+
+
+def share_consumer_performance(it):
+    group = topic = _fill_partitions(it, "share-performance", 3000)
+    _start_at_earliest(it, group)
+    it.run("ShareConsumerPerformance", f"--topic {topic} --group {group} --num-records 9000 "
+           "--threads 2 --timeout 60000", ", 9000, ")
+
+
+def verifiable_share_consumer(it):
+    group = topic = _fill_partitions(it, "verifiable-shares", 1000)
+    logs = [it.session.directory / f"{topic}-{i}.log" for i in range(2)]
+
+    def running(log, mode):
+        return it.session.programs.running(it.command(
+            "VerifiableShareConsumer", f"--topic {topic} --group-id {group} --verbose "
+            f"--offset-reset-strategy earliest --acknowledgement-mode {mode}"), log)
+
+    def events(name):
+        return [event for log in logs for event in _events(log, name)]
+
+    with running(logs[0], "sync"), running(logs[1], "async"):
+        wait_until(lambda: sum(event["count"] for event in events("offsets_acknowledged")
+                               if event["success"]) == 3000, "all records are acknowledged", 120)
+        wait_until(lambda: re.search(r"Stable\s+2", it.run(
+            _SHARE_GROUPS, f"--describe --group {group} --state")), "both members have joined", 120)
+        it.run(_SHARE_GROUPS, f"--describe --group {group} --members", rf"(?s)({topic}:\d.*){{2}}")
+    expect_equal(sorted((event["partition"], event["offset"]) for event in events("record_data")),
+                 [(partition, i) for partition in range(3) for i in range(1000)], "the records")
+
+
 def judge(session):
     tests = session.admitted([
         kafka_topics, kafka_configs, kafka_configs_of_brokers, kafka_consumer_groups,
@@ -321,7 +390,8 @@ def judge(session):
         kafka_reassign_partitions_with_throttle, kafka_leader_election, kafka_log_dirs,
         kafka_metadata_quorum, kafka_cluster, kafka_broker_api_versions, kafka_features,
         kafka_transactions, console_producer_and_consumer, performance_tools, client_compatibility,
-        verifiable_classic, verifiable_848])
+        verifiable_classic, verifiable_848, kafka_share_groups, console_share_consumer,
+        share_consumer_performance, verifiable_share_consumer])
     if tests:
         with session.cluster() as cluster:
             session.run(tests, _Tools(session, cluster), jobs=2)

@@ -9,12 +9,12 @@ from . import classic_groups
 from .classic_groups import list_groups
 
 
-def _without_epochs(value):
+def without_epochs(value):
     if isinstance(value, list):
-        return [_without_epochs(item) for item in value]
+        return [without_epochs(item) for item in value]
     if not isinstance(value, dict):
         return value
-    return {key: min(item, 1) if key.endswith("_epoch") else _without_epochs(item)
+    return {key: min(item, 1) if key.endswith("_epoch") else without_epochs(item)
             for key, item in value.items() if key != "heartbeat_interval"}
 
 
@@ -38,7 +38,7 @@ class Member:
             self.epoch = response["member_epoch"]
             if response["assignment"] is not None:
                 self.assigned = response["assignment"]["topic_partitions"]
-        return _without_epochs(response)
+        return without_epochs(response)
 
     def count(self):
         return sum(len(topic["partitions"]) for topic in self.assigned)
@@ -69,7 +69,7 @@ class Member:
 
 
 def _describe(it, group):
-    return _without_epochs(it.call("consumer_group_describe", 1, group_ids=[group]))
+    return without_epochs(it.call("consumer_group_describe", 1, group_ids=[group]))
 
 
 def joins(it):
