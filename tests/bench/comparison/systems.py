@@ -1,4 +1,4 @@
-"""Gives Conclave and Kafka the same interface, and puts a load on either of them."""
+"""Gives Conclave, Kafka and RabbitMQ the same interface, and puts a load on any of them."""
 
 import contextlib
 import json
@@ -18,24 +18,38 @@ from waiting import wait_until
 _CLIENT_TIMEOUT_S = 400
 
 
+def _sources(*names):
+    return [Path(__file__).parent / "client" / f"{name}.go" for name in (*names, "measure", "pace", "queue")]
+
+
+def client_program():
+    """Builds the client at the first call. Go downloads franz-go for that."""
+    return install.franz_go_program(*_sources("load", "cluster", "share_group"))
+
+
+def rabbitmq_client_program():
+    return install.amqp_go_program(*_sources("rabbitmq"))
+
+
 class System(NamedTuple):
-    # These options tell client/load.go how to connect.
+    # These options tell the client how to connect.
     connection: list
     broker_pids: list
     data_dirs: list
     # The system runs within the block of this context manager.
     turn: Callable = contextlib.nullcontext
-
-
-def client_program():
-    """Builds the client at the first call. Go downloads franz-go for that."""
-    return install.franz_go_program(*(Path(__file__).parent / "client" / f"{name}.go"
-                                      for name in ("load", "cluster", "pace")))
+    # This function returns the program that creates the load.
+    client: Callable = client_program
 
 
 def of_kafka(kafka):
     connection = ["-bootstrap", kafka.bootstrap, *(["-ca-file", kafka.ca_file] if kafka.ca_file else [])]
     return System(connection, kafka.broker_pids, kafka.data_dirs, kafka.resumed)
+
+
+def of_rabbitmq(rabbitmq):
+    return System(["-node", rabbitmq.address], rabbitmq.pids, rabbitmq.data_dirs,
+                  client=rabbitmq_client_program)
 
 
 def of_conclave(cluster):
@@ -63,7 +77,7 @@ def start_conclave(context, stack, settings=(), secure=False, places=None):
 
 def _run_client(system, options):
     """Returns the output of the client, and the counters before and after its measurement."""
-    command = [str(word) for word in (client_program(), *system.connection, *options)]
+    command = [str(word) for word in (system.client(), *system.connection, *options)]
     client = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
     deadline = threading.Timer(_CLIENT_TIMEOUT_S, client.kill)
     counters, lines = [], []

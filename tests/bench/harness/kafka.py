@@ -40,6 +40,8 @@ def _settings(node, addresses, directory, tls_dir):
         "listener.security.protocol.map": f"CONTROLLER:{protocol},BROKER:{protocol}",
         # The files of a deleted topic must be gone before the turn of the next system.
         "log.segment.delete.delay.ms": 500, "log.initial.task.delay.ms": 500,
+        # The workers of a share group must get their partitions soon after they have started.
+        "group.share.min.heartbeat.interval.ms": 1000,
         # No node may give up on another one because the cluster was paused.
         "broker.session.timeout.ms": _DAY_MS, "controller.quorum.fetch.timeout.ms": _DAY_MS,
     }

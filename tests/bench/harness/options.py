@@ -48,7 +48,7 @@ def _parser(description):
         add(f"--{name}", type=_names_from(known), metavar="NAME,...",
             help=f"measure only these {name}: {', '.join(known)}")
     add("--aims", action="store_true", help="measure only the rows that have an aim")
-    add("--no-kafka", dest="kafka", action="store_false", help="do not measure Kafka")
+    add("--no-kafka", dest="kafka", action="store_false", help="do not measure Kafka and RabbitMQ")
     add("--warm-up", type=float, metavar="MINUTES", help="begin no further pass of Kafka's warm-up after this time "
         f"(default: {WARM_UP_MINUTES}, or 0 with --quick)")
     add = parser.add_argument_group("results").add_argument

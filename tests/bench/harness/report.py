@@ -2,7 +2,7 @@
 
 from comparison import chart
 from comparison import report as comparison
-from parts import COMPARISON, GROUPS
+from parts import COMPARISON, GROUPS, QUEUES
 from parts.native import targets
 from processes import ProgramFailed
 from tables import cell, compared, spread, table
@@ -27,6 +27,14 @@ _TARGETS = """\
 These targets are for Conclave's own client. ECHO, APPEND, PULL and SYNC3 are [limits of the machine]\
 (../tests/bench/README.md#the-parts-in-native), and NATS R3 is NATS with three replicas. A figure without a range \
 has only one round, and is rough.
+
+"""
+
+_QUEUES = """\
+Workers accept jobs of 100 bytes while a producer sends them ([the loads](../tests/bench/README.md#queues)). \
+Conclave syncs jobs and acknowledgements before it confirms them, and Kafka does not. RabbitMQ has a quorum queue \
+and its own client; it syncs, but does not confirm acknowledgements. The aims are twice Kafka's rate, and half its \
+time until the delivery.
 
 """
 
@@ -69,6 +77,8 @@ def _text(run, figures, for_docs):
     sections = [*comparison.sections(figures.get(COMPARISON, {}), with_usage=not for_docs), *_native_sections(figures)]
     if not for_docs:
         sections += [(part, _part_table(part, of_part)) for part, of_part in figures.items() if part != COMPARISON]
+    elif QUEUES in figures:
+        sections.append(("Queues", _QUEUES + _part_table(QUEUES, figures[QUEUES])))
     facts = [f"- {name}: {value}" for name, value in run["machine"].items() if value]
     notes = [f"- {part}: {note}" for part, of_part in run["notes"].items() for note in of_part]
     sections.append(("The run", "\n".join(facts + notes)))

@@ -4,7 +4,7 @@ import statistics
 
 from versions import BEFORE, CURRENT
 
-KAFKA = "Kafka"
+KAFKA, RABBITMQ = "Kafka", "RabbitMQ"
 
 
 def number(value):
@@ -46,6 +46,6 @@ def table(rows):
 def compared(systems):
     """Returns the columns that compare the values of the systems for one figure."""
     ours = systems.get(CURRENT)
-    return {**{name: cell(systems.get(name)) for name in (CURRENT, BEFORE, KAFKA)},
+    return {**{name: cell(systems.get(name)) for name in (CURRENT, BEFORE, KAFKA, RABBITMQ)},
             "times before": spread(ratios(ours, systems.get(BEFORE))),
             "times Kafka": spread(ratios(ours, systems.get(KAFKA)))}

@@ -4,7 +4,7 @@ its add() for each figure, and add a line to PARTS."""
 import importlib
 from typing import NamedTuple
 
-COMPARISON = "comparison"
+COMPARISON, QUEUES = "comparison", "queues"
 _CEILINGS = ("tests/bench/ceilings/ceilings",)
 
 
@@ -74,6 +74,8 @@ PARTS = {
                      programs=_CEILINGS, takes_turns=True),
     "transactions": Part("parts.transactions.measure", "transactions of the Java client, also on Kafka",
                          takes_turns=True),
+    QUEUES: Part("parts.queues.measure", "share groups, also on Kafka, and the quorum queues of RabbitMQ",
+                 takes_turns=True),
     **_NATIVE,
     **_NEIGHBOURS,
     **_BUCKET,
