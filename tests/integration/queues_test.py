@@ -108,7 +108,6 @@ class QueuesTest(unittest.TestCase):
     def test_exit_codes(self):
         self.create(["0", "65", "1"], "share.delivery.count.limit=2", partitions=3)
         # None of these failures uses an attempt.
-        self.assert_fails(self.consume("--exec", "/no/such/program"), "stays in the queue")
         self.assert_fails(self.consume("--exec", "echo 'open"), "cannot parse")
         self.assert_fails(self.consume("--key", "k"), "cannot filter", code=2)
         with open("/dev/full", "wb") as full:
@@ -119,6 +118,29 @@ class QueuesTest(unittest.TestCase):
         self.assertEqual((result.returncode, sorted(result.stdout.split())), (0, ["0/1", "1/1", "1/2", "65/1"]))
         self.expect(accepted=1, dead_letters=2)
         self.assertCountEqual(self.values(self.dead), ["65", "1"])
+
+    def test_a_job_with_a_missing_program_does_not_stop_the_queue(self):
+        self.create(["/no/such/program", "true"], "share.delivery.count.limit=1")
+        self.assert_fails(self.consume("--exec", "sh"), "a program is missing")
+        self.assertEqual(self.consume("--count", 1, "--exec", "sh").returncode, 0)
+        self.expect(accepted=1, dead_letters=1)
+        self.must("topic", "alter", self.name, "--set", "max.message.bytes=1")
+        self.must("topic", "create", self.name + "-barrier", "--partitions", 2)
+        self.assert_fails(self.cluster.cli("group", "redrive", self.name), "--skip-invalid")
+        self.must("group", "redrive", self.name, "--skip-invalid")
+        self.must("group", "redrive", self.name)
+
+    def test_a_quota_delays_deliveries_but_no_acknowledgement(self):
+        config = self.cluster.add_user("slow")
+        self.must("acl", "add", "--user", "slow", "--consumer", "--topic", self.name, "--group", self.name)
+        self.must("acl", "add", "--user", "slow", "--operation", "write", "--topic", self.dead)
+        self.must("quota", "set", "--user", "slow", "--fetch", "1KiB")
+        self.create(["x" * 900_000, "y"], "share.record.lock.duration.ms=3s")
+        self.start_process(CONCLAVE, "consume", self.name, "--share-group", self.name, "--client-config", config,
+                           "--exec", "echo; sleep 2").stdout.readline()
+        self.expect(accepted=1, waiting=1)
+        self.must("quota", "set", "--user", "slow", "--fetch", "1GiB")
+        self.expect(accepted=2)
 
     def test_sigterm_lets_the_command_finish(self):
         self.create("ab")

@@ -61,8 +61,7 @@ absl::Status ConnectionAccess::CheckLogin(MonotonicTime now) {
 }
 
 Duration ConnectionAccess::ThrottleTime(ApiKey key) {
-  if (key != ApiKey::kProduce && key != ApiKey::kFetch && key != ApiKey::kShareFetch)
-    return Duration();
+  if (key != ApiKey::kProduce && key != ApiKey::kFetch) return Duration();
   return GuardOf(key == ApiKey::kProduce ? v1::QUOTA_KIND_PRODUCE : v1::QUOTA_KIND_FETCH)
       .ThrottleTime();
 }

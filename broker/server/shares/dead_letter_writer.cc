@@ -42,6 +42,7 @@ absl::StatusOr<const Topic*> DeadLetterWriter::FindTarget(const Replica& source)
   if (IsCompacted(topic->configs))
     return refuse(
         "is compacted, so it would lose dead letters. Give it the setting cleanup.policy=delete");
+  if (NeedsApproval()) return refuse("is new. Start a worker that may write to it");
   return topic;
 }
 

@@ -42,6 +42,11 @@ class DeadLetterWriter {
         state_(state),
         on_change_(std::move(on_change)) {}
 
+  // The writer uses a topic only after a member has shown that it may write there. Otherwise a user
+  // who may change the group's settings could get the waiting records without the permission to
+  // read them.
+  bool NeedsApproval() const { return approved_topic_ != config_.dead_letter_topic; }
+  void Approve() { approved_topic_ = config_.dead_letter_topic; }
   // Call this after each change of the state, and every second.
   void Advance(const Replica& source);
   // Returns the error of the last attempt; empty if it has succeeded.
@@ -62,6 +67,7 @@ class DeadLetterWriter {
   share::SharePartition& state_;
   const std::function<void()> on_change_;
   std::unique_ptr<RunRead> read_;
+  std::string approved_topic_;
   bool is_writing_ = false;
   // After each failure, the writer pauses and chooses the next partition of the topic.
   size_t failures_ = 0;

@@ -30,5 +30,22 @@ TEST_F(DeadLetterWriterTest, KeepsARecordUntilATopicThatAllowsItHasItsDeadLetter
   EXPECT_EQ(progress_[0].totals.dead_letters, 1);
 }
 
+TEST_F(DeadLetterWriterTest, ANewTopicNeedsAMemberThatMayWriteToIt) {
+  Replay(metadata_testing::BatchOf().TopicConfig(metadata_testing::TopicNumber(2),
+                                                 kDeadLettersEnable, "true"));
+  SetForGroup(kDeadLetterTopic, "missing");
+  Append(0, 1);
+  Member& member = Join("m", "added {} credit: 1");
+  EXPECT_EQ(Acknowledge(member, 0, "REJECT"), v1::NONE);
+  member.stream.reset();
+  RunMilliseconds(100);
+  SetForGroup(kDeadLetterTopic, "dead");
+  RunMilliseconds(5000);
+  EXPECT_EQ(dead_letters_.size(), 0);
+  Join("m", "added {}");
+  RunMilliseconds(2000);
+  EXPECT_EQ(dead_letters_.size(), 1);
+}
+
 }  // namespace
 }  // namespace conclave::broker

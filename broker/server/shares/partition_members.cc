@@ -48,6 +48,12 @@ void PartitionMembers::ExpelUnauthorized(share::Now now) {
   }
 }
 
+bool PartitionMembers::HasAuthorizedMember() const {
+  return std::ranges::any_of(members_, [this](const auto& entry) {
+    return entry.second.receiver != nullptr && entry.second.receiver->CheckAccess(id_).ok();
+  });
+}
+
 void PartitionMembers::Close(const absl::Status& why) {
   for (auto& [session, member] : members_) {
     if (member.receiver != nullptr) std::exchange(member.receiver, nullptr)->OnDetached(id_, why);

@@ -65,6 +65,8 @@ class PartitionMembers {
   // Detaches members because of an error. Their deliveries do not count.
   void Expel(share::SessionId session, const absl::Status& why, share::Now now);
   void ExpelUnauthorized(share::Now now);
+  // Returns true if a connected member has all the permissions that it needs now.
+  bool HasAuthorizedMember() const;
   // Detaches all receivers, because the share partition ends.
   void Close(const absl::Status& why);
 

@@ -25,7 +25,7 @@ TEST_F(PartitionMembersTest, OnlyTheSameUserKeepsLocksOnANewStream) {
   Member& stranger = Join("m", resume, "User:b");
   EXPECT_EQ(Acknowledge(stranger, 1, "ACCEPT"), v1::INVALID_RECORD_STATE);
   Member& member = Join("m", resume);
-  EXPECT_EQ(stranger.TakeDeliveries(), "0-0x2 2-2x2 ");
+  EXPECT_EQ(stranger.TakeDeliveries() + member.TakeDeliveries(), "0-0x2 2-2x2 ");
   RunMilliseconds(2000);
   EXPECT_EQ(Acknowledge(member, 1, "ACCEPT"), v1::NONE);
 }

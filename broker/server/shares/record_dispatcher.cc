@@ -70,7 +70,10 @@ absl::StatusOr<RecordDispatcher::Turn> RecordDispatcher::Serve(share::SessionId 
     next_read_ = now.mono + Duration::Milliseconds(500);
     return read_error_ = run.status();
   }
-  if (*run == nullptr) return Turn::kMustWait;
+  if (*run == nullptr) {
+    receiver.OnReadPending(id_);
+    return Turn::kMustWait;
+  }
   if ((*run)->decode_error().ok()) return Lock(session, *demand, **run, *from, leader, now);
   RejectUndecodable(session, **run, leader, now);
   return Turn::kServed;

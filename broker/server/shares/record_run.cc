@@ -4,12 +4,45 @@
 
 #include "broker/server/fetch/partition_read.h"
 #include "broker/server/fetch/slice_reader.h"
+#include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/data/record/batch_builder.h"
 #include "common/data/record/batch_check.h"
+#include "common/data/record/batch_filter.h"
 #include "common/data/record/batch_header.h"
 #include "common/data/record/record_conversion.h"
+#include "common/data/record/record_view.h"
 
 namespace conclave::broker {
+
+namespace {
+
+// Decodes a part of a batch that exceeds kMostDecodedBytes. The part is large, because each call
+// decompresses the whole batch. A first record above that limit is an error, and `next` follows it.
+AppendedRecords DecodeLargeBatch(const Buffer& batch, share::OffsetRange offsets,
+                                 google::protobuf::RepeatedPtrField<v1::Record>& out) {
+  AppendedRecords decoded{offsets.end, /*bytes=*/0, kMostDecodedBytes, absl::OkStatus()};
+  const absl::Status read = VisitRecords(batch, [&](const RecordView& record) {
+    if (record.offset < offsets.begin || record.offset >= decoded.next) return;
+    const size_t bytes =
+        BatchBuilder::RecordBytesAtMost(record) + (1 + record.headers.size()) * kRecordWeight;
+    if (record.offset > offsets.begin && decoded.bytes + bytes > kMostDecodedBytes / 8) {
+      decoded.next = record.offset;
+    } else if (bytes > kMostDecodedBytes) {
+      decoded.next = record.offset + 1;
+      decoded.status =
+          MakeError(v1::MESSAGE_TOO_LARGE, "the record has more than 32 MiB after decompression");
+    } else {
+      decoded.bytes += bytes;
+      FillRecord(record, *out.Add());
+    }
+  });
+  // Only the part that reaches a malformed record reports it.
+  if (decoded.next == offsets.end) decoded.status.Update(read);
+  return decoded;
+}
+
+}  // namespace
 
 RecordRun RecordRun::OfBatches(const Buffer& batches) {
   RecordRun run;
@@ -36,9 +69,12 @@ absl::StatusOr<RecordRun> RecordRun::OfRecords(const Buffer& batches, Offset fro
     const share::LogBatch& batch = stored.parts_[i];
     RETURN_IF_ERROR(CheckBatch(stored.batches_[i]).status());
     int next_record = run.records_.size();
-    const AppendedRecords decoded = AppendRecordsWithin(
+    AppendedRecords decoded = AppendRecordsWithin(
         {max_bytes - std::min(max_bytes, run.bytes_), run.records_.empty(), kMostDecodedBytes},
         stored.batches_[i], from, run.records_);
+    if (ErrorCodeOf(decoded.status) == v1::MESSAGE_TOO_LARGE && run.parts_.empty())
+      decoded = DecodeLargeBatch(stored.batches_[i], {from, batch.offsets.end}, run.records_);
+    if (IsRetriable(decoded.status)) return decoded.status;
     run.bytes_ += decoded.bytes;
     unpacked_bytes += decoded.unpacked_bytes;
     for (; next_record < run.records_.size(); ++next_record) {
@@ -51,7 +87,9 @@ absl::StatusOr<RecordRun> RecordRun::OfRecords(const Buffer& batches, Offset fro
       // Records that cannot be decoded get a run of their own.
       if (!run.parts_.empty()) break;
       run.decode_error_ = decoded.status;
-      run.AddPart({{from, batch.offsets.end}, batch.epoch, batch.is_deliverable});
+      run.AddPart({{from, decoded.next > from ? decoded.next : batch.offsets.end},
+                   batch.epoch,
+                   batch.is_deliverable});
       break;
     }
     run.AddPart({{from, decoded.next}, batch.epoch, /*is_deliverable=*/false});

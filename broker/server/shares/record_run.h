@@ -22,7 +22,8 @@ class RecordRun {
  public:
   // `batches` are whole batches from the log. The first one contains `from`.
   static RecordRun OfBatches(const Buffer& batches);
-  // Decodes about `max_bytes`. Returns CORRUPT_MESSAGE if the stored bytes are damaged.
+  // Decodes about `max_bytes`. Returns CORRUPT_MESSAGE if the stored bytes are damaged, and
+  // OUT_OF_RESOURCES.
   static absl::StatusOr<RecordRun> OfRecords(const Buffer& batches, Offset from, size_t max_bytes);
 
   // The range is not empty.

@@ -1,8 +1,11 @@
 #include "broker/server/shares/record_run.h"
 
+#include <string>
+
 #include "broker/log/testing/log_testing.h"
 #include "common/data/record/batch_filter.h"
 #include "common/data/record/batch_header.h"
+#include "common/data/record/record_conversion.h"
 #include "common/data/record/record_view.h"
 #include "gmock/gmock.h"
 
@@ -34,6 +37,18 @@ TEST(RecordRunTest, CompactedOffsetsNeedNoDelivery) {
     deliverable.push_back(part.is_deliverable);
   EXPECT_THAT(deliverable, testing::ElementsAre(false, true, false));
   EXPECT_EQ(RecordRun::OfRecords(batch, Offset(2), 1000)->offsets().size(), 1);
+}
+
+TEST(RecordRunTest, GivesUpOnlyTheHugeRecordOfAHugeBatch) {
+  google::protobuf::RepeatedPtrField<v1::Record> records;
+  for (const size_t bytes : {1, 33 << 20, 1}) records.Add()->set_value(std::string(bytes, 'x'));
+  const Buffer batch = *BatchFromRecords(records, {}, Compression::kZstd);
+  for (const int offset : {0, 1, 2}) {
+    const RecordRun run = *RecordRun::OfRecords(batch, Offset(offset), 1000);
+    EXPECT_EQ(run.offsets().size(), 1);
+    EXPECT_EQ(run.decode_error().ok(), offset != 1);
+    EXPECT_EQ(run.RecordsOf(run.offsets()).empty(), offset == 1);
+  }
 }
 
 TEST(RecordRunTest, EndsAtTheLimitWithoutSkippingRecords) {

@@ -4,10 +4,12 @@
 #include <algorithm>
 #include <atomic>
 #include <cstdint>
+#include <optional>
 
 #include "common/base/executor/mutex.h"
 #include "common/base/types/strong_int.h"
 #include "common/base/types/time.h"
+#include "common/data/metadata/partition.h"
 #include "conclave/v1/share_session.pb.h"
 
 namespace conclave {
@@ -59,12 +61,33 @@ class ShareCredit {
     return Spend([](const Balance&) {});
   }
 
+  // Keeps the credit for one partition, for a short time. After a reservation that was not used,
+  // there is none for a while, so that a slow disk or bucket does not stop the other partitions.
+  void Reserve(const PartitionId& id, MonotonicTime now) {
+    const MutexLock lock(mutex_);
+    if (reserved_for_ && now < reserved_until_ + Duration::Seconds(1)) return;
+    reserved_for_ = id;
+    reserved_until_ = now + Duration::Milliseconds(200);
+  }
+
+  void EndReservation(const PartitionId& id) {
+    const MutexLock lock(mutex_);
+    if (reserved_for_ == id) reserved_for_.reset();
+  }
+
+  bool IsReservedForOther(const PartitionId& id, MonotonicTime now) {
+    const MutexLock lock(mutex_);
+    return reserved_for_ && reserved_for_ != id && now < reserved_until_;
+  }
+
   // The requests that the router has sent to shards, and that these have not begun yet.
   std::atomic<int> queued_requests = 0;
 
  private:
   Mutex mutex_;
   Balance balance_ ABSL_GUARDED_BY(mutex_);
+  std::optional<PartitionId> reserved_for_ ABSL_GUARDED_BY(mutex_);
+  MonotonicTime reserved_until_ ABSL_GUARDED_BY(mutex_);
 };
 
 }  // namespace conclave

@@ -174,6 +174,7 @@ absl::Status ShareHost::Run() {
                       leader->ReadLimit(config_.read_committed));
   state_->Tick(now);
   dispatcher_->Dispatch(*leader, now);
+  if (dead_letters_->NeedsApproval() && members_.HasAuthorizedMember()) dead_letters_->Approve();
   dead_letters_->Advance(*leader);
   SendUpdate(now);
   ReportResults();

@@ -37,6 +37,8 @@ class ShareReceiver {
   virtual absl::Status CheckAccess(const PartitionId& id) = 0;
   // After nullopt, the partition does not ask again before the next call of Wake().
   virtual std::optional<Demand> DemandFor(const PartitionId& id) = 0;
+  // The partition has records for the member, but must read or decode them first.
+  virtual void OnReadPending(const PartitionId& id) = 0;
   // The session may send the records only after OnConfirmed() with this `round` or a later one.
   virtual void OnLocked(const PartitionId& id, uint64_t round, Locked locked) = 0;
   virtual void OnConfirmed(const PartitionId& id, uint64_t round) = 0;

@@ -23,7 +23,7 @@ namespace conclave::broker {
 void ShareService::AddMethods(MethodTable& table) {
   table.Stream<v1::ShareSessionRequest, share_methods::SessionResponse>(
       share_methods::kShareSessionWithPayloads, context_.executor(),
-      std::bind_front(&ShareService::Accept, this));
+      std::bind_front(&ShareService::Accept, this, std::ref(table.gate())));
   table.Unary(share_methods::kInspectSharePartitions, context_.executor(),
               [this](const v1::InspectSharePartitionsRequest& request, const RequestContext&,
                      Responder<v1::InspectSharePartitionsResponse> respond) {
@@ -31,7 +31,7 @@ void ShareService::AddMethods(MethodTable& table) {
               });
 }
 
-void ShareService::Accept(std::unique_ptr<ShareSession::Stream> stream) {
+void ShareService::Accept(Gate& gate, std::unique_ptr<ShareSession::Stream> stream) {
   if (sessions_.size() >= kMaxSessions) {
     return stream->Finish(MakeError(
         v1::SHARE_SESSION_LIMIT_REACHED,
@@ -41,7 +41,8 @@ void ShareService::Accept(std::unique_ptr<ShareSession::Stream> stream) {
   }
   const uint64_t number = ++last_session_;
   sessions_
-      .try_emplace(number, hosts_, std::move(stream), [this, number] { sessions_.erase(number); })
+      .try_emplace(number, hosts_, gate, std::move(stream),
+                   [this, number] { sessions_.erase(number); })
       .first->second.Start();
 }
 

@@ -13,6 +13,7 @@
 #include "broker/server/shares/share_hosts.h"
 #include "broker/server/shares/share_session.h"
 #include "common/base/types/strong_int.h"
+#include "common/network/rpc/gate.h"
 #include "common/network/rpc/server.h"
 
 namespace conclave::broker {
@@ -30,7 +31,7 @@ class ShareService {
   void OnMetadata() { hosts_.OnMetadata(); }
 
  private:
-  void Accept(std::unique_ptr<ShareSession::Stream> stream);
+  void Accept(Gate& gate, std::unique_ptr<ShareSession::Stream> stream);
 
   ShareContext context_;
   ShareHosts hosts_{context_};

@@ -9,6 +9,7 @@
 #include "common/base/error/status_macros.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
+#include "common/network/rpc/method_rule.h"
 #include "common/network/rpc/permissions.h"
 #include "common/security/access/topic_permission.h"
 
@@ -18,16 +19,23 @@ namespace {
 constexpr int32_t kLongestPollMs = 300'000;
 constexpr int32_t kPollAfterErrorMs = 20;
 
+const MethodRule& DeliveryRule() {
+  static const auto* const kRule =
+      new MethodRule(MethodRule::AnyUser("ShareSession", v1::QUOTA_KIND_FETCH));
+  return *kRule;
+}
+
 }  // namespace
 
-ShareSession::ShareSession(ShareHosts& hosts, std::unique_ptr<Stream> stream,
+ShareSession::ShareSession(ShareHosts& hosts, Gate& gate, std::unique_ptr<Stream> stream,
                            std::function<void()> on_closed)
     : hosts_(hosts),
       context_(hosts.context()),
       stream_(std::move(stream)),
       on_closed_(std::move(on_closed)),
       is_part_(stream_->context().share_credit != nullptr),
-      credit_(is_part_ ? stream_->context().share_credit : std::make_shared<ShareCredit>()) {}
+      credit_(is_part_ ? stream_->context().share_credit : std::make_shared<ShareCredit>()),
+      quota_(gate.GuardOf(DeliveryRule(), stream_->context())) {}
 
 // --- Requests of the member
 
@@ -148,12 +156,28 @@ void ShareSession::WakePartitions() {
   }
 }
 
+void ShareSession::WakeAfter(Duration delay) {
+  if (std::exchange(has_wake_timer_, true)) return;
+  context_.executor().PostAfter(delay, lifetime_.Guard([this] {
+    has_wake_timer_ = false;
+    WakePartitions();
+  }));
+}
+
 // --- Events of the partitions
 
 std::optional<ShareReceiver::Demand> ShareSession::DemandFor(const PartitionId& id) {
-  if (credit_state_ != CreditState::kGranted || is_closing_ || !credit_->IsLeft())
+  Attachment& attachment = partitions_.at(id);
+  if (credit_state_ != CreditState::kGranted || is_closing_ || !credit_->IsLeft()) {
+    attachment.has_lost_turn |= std::exchange(attachment.awaits_read, false);
     return std::nullopt;
-  if (poll_ && partitions_.at(id).served_poll == polls_) return std::nullopt;
+  }
+  if (poll_ && attachment.served_poll == polls_) return std::nullopt;
+  const Duration throttle = quota_->ThrottleTime();
+  if (throttle > Duration() || credit_->IsReservedForOther(id, context_.executor().clock().Now())) {
+    WakeAfter(std::clamp(throttle, Duration::Milliseconds(2), Duration::Milliseconds(500)));
+    return std::nullopt;
+  }
   if (stream_->pending_bytes() > 0 ||
       unconfirmed_bytes_ + response_bytes_ >= kMaxUnsentShareBytes / 4) {
     must_wake_ = true;
@@ -162,14 +186,25 @@ std::optional<ShareReceiver::Demand> ShareSession::DemandFor(const PartitionId& 
   return Demand{*credit_, !options_->kafka_rules(), !poll_ || !poll_->completes_batches()};
 }
 
+// Otherwise the partitions with records in memory could take all credit for ever.
+void ShareSession::OnReadPending(const PartitionId& id) {
+  Attachment& attachment = partitions_.at(id);
+  attachment.awaits_read = true;
+  if (std::exchange(attachment.has_lost_turn, false))
+    credit_->Reserve(id, context_.executor().clock().Now());
+}
+
 void ShareSession::OnLocked(const PartitionId& id, uint64_t round, Locked locked) {
   locked.delivery.set_topic_id(id.topic.ToBytes());
   locked.delivery.set_partition(id.index.value());
+  quota_->Charge(locked.bytes);
   // No delivery may count as empty, because the session waits until all bytes are confirmed.
   unconfirmed_bytes_ += ++locked.bytes;
   Attachment& attachment = partitions_.at(id);
   attachment.unconfirmed.emplace_back(round, std::move(locked));
   attachment.served_poll = polls_;
+  attachment.awaits_read = attachment.has_lost_turn = false;
+  credit_->EndReservation(id);
   last_served_ = id;
   is_poll_served_ = true;
   if (poll_) ScheduleFlush();

@@ -21,8 +21,11 @@
 #include "common/base/executor/executor.h"
 #include "common/base/executor/lifetime.h"
 #include "common/base/types/strong_int.h"
+#include "common/base/types/time.h"
 #include "common/data/metadata/partition.h"
+#include "common/network/rpc/call_guard.h"
 #include "common/network/rpc/client.h"
+#include "common/network/rpc/gate.h"
 #include "common/network/rpc/server_stream.h"
 #include "common/network/rpc/share_methods.h"
 #include "common/network/rpc/share_payloads.h"
@@ -39,8 +42,9 @@ class ShareSession : private MessageHandler<v1::ShareSessionRequest>, private Sh
  public:
   using Stream = TypedServerStream<v1::ShareSessionRequest, share_methods::SessionResponse>;
 
-  // `on_closed` must destroy this object. `hosts` must outlive it.
-  ShareSession(ShareHosts& hosts, std::unique_ptr<Stream> stream, std::function<void()> on_closed);
+  // `on_closed` must destroy this object. The references must outlive it.
+  ShareSession(ShareHosts& hosts, Gate& gate, std::unique_ptr<Stream> stream,
+               std::function<void()> on_closed);
   ~ShareSession() override { CancelPollTimer(); }
   void Start() { stream_->Start(this); }
 
@@ -50,6 +54,9 @@ class ShareSession : private MessageHandler<v1::ShareSessionRequest>, private Sh
     share::SessionId session;
     // The number of the last poll that has got records here. Each poll gets one delivery.
     uint64_t served_poll = 0;
+    // A partition loses its turn if others use up the credit while it reads.
+    bool awaits_read = false;
+    bool has_lost_turn = false;
     // These deliveries wait for a round that confirms the leadership.
     std::vector<std::pair<uint64_t, Locked>> unconfirmed = {};
   };
@@ -65,6 +72,7 @@ class ShareSession : private MessageHandler<v1::ShareSessionRequest>, private Sh
 
   absl::Status CheckAccess(const PartitionId& id) override;
   std::optional<Demand> DemandFor(const PartitionId& id) override;
+  void OnReadPending(const PartitionId& id) override;
   void OnLocked(const PartitionId& id, uint64_t round, Locked locked) override;
   void OnConfirmed(const PartitionId& id, uint64_t round) override;
   void OnDetached(const PartitionId& id, const absl::Status& why) override;
@@ -77,6 +85,7 @@ class ShareSession : private MessageHandler<v1::ShareSessionRequest>, private Sh
   void StartPollTimer();
   void CancelPollTimer();
   void WakePartitions();
+  void WakeAfter(Duration delay);
   void AddResult(int64_t id, const absl::Status& status);
   void AddError(const std::string& topic_id, int32_t partition, const absl::Status& why);
   void ScheduleFlush();
@@ -91,6 +100,8 @@ class ShareSession : private MessageHandler<v1::ShareSessionRequest>, private Sh
   std::function<void()> on_closed_;
   const bool is_part_;
   const std::shared_ptr<ShareCredit> credit_;
+  // Applies the user's quota for fetches.
+  const std::shared_ptr<CallGuard> quota_;
   std::optional<v1::ShareSessionOptions> options_;
   GroupSettingsView settings_;
   std::map<PartitionId, Attachment> partitions_;
@@ -107,6 +118,7 @@ class ShareSession : private MessageHandler<v1::ShareSessionRequest>, private Sh
   size_t response_bytes_ = 0;
   int64_t missing_results_ = 0;
   bool must_wake_ = false;
+  bool has_wake_timer_ = false;
   bool is_flush_scheduled_ = false;
   bool is_closing_ = false;
   bool has_ended_ = false;

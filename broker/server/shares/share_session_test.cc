@@ -32,6 +32,23 @@ TEST_F(ShareSessionTest, PartitionsTakeTurns) {
   EXPECT_EQ(member.TakeDeliveries(), "0-0x1 0-0x1 1-1x1 1-1x1 ");
 }
 
+TEST_F(ShareSessionTest, APartitionThatMustReadGetsItsTurn) {
+  Append(0, 100);
+  Append(1, 1);
+  Member& busy = Join("busy", "added {} credit: 1");
+  Member& slow = Join("slow", "added {} added { partition: 1 }");
+  for (int job = 0; job < 3; ++job) {
+    // Only partition 0 keeps its records in memory.
+    for (int i = 0; i < 5; ++i) {
+      RunMilliseconds(500);
+      Send(busy, "credit: 1");
+    }
+    Send(slow, "credit: 1");
+  }
+  EXPECT_EQ(slow.received.deliveries().at(1).partition(), 0);
+  EXPECT_EQ(slow.received.deliveries().at(2).partition(), 1);
+}
+
 TEST_F(ShareSessionTest, APollEndsWithItsFirstRecordsOrItsTime) {
   Append(0, 1);
   Member& member = Join("m", "added {} credit: 5 poll { max_wait_ms: 500 }");

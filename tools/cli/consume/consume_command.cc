@@ -331,7 +331,7 @@ constexpr char kFooter[] =
     "CONCLAVE_JOB_TOPIC, _PARTITION, _OFFSET, _TIMESTAMP, _DELIVERY_COUNT, _GROUP and _KEY (empty "
     "if the key has a zero "
     "byte or exceeds 32 KiB). If it cannot start (exit code 126 or 127), the worker ends and the "
-    "job keeps its attempts. After ten "
+    "job is released. After ten "
     "failures in a row, the worker pauses for a second after each further one. SIGTERM lets "
     "running commands finish.\n"
     "The command ends after --count records, at the end of the topics with --exit-at-end, --tail "

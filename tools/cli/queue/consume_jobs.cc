@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <csignal>
 #include <thread>
 #include <utility>
 
@@ -27,6 +28,8 @@ using client::JobOutcome;
 // after each failure, so that it does not use up the attempts of a whole queue.
 constexpr int64_t kFailuresBeforePause = 10;
 constexpr std::chrono::seconds kFailurePause(1);
+// A signal for both may end the program this long before it reaches the worker.
+constexpr std::chrono::milliseconds kSignalDelay(100);
 
 RecordView ViewOfJob(const Job& job) {
   const v1::Record& record = job.record;
@@ -87,13 +90,17 @@ class JobCommand {
       left_ = 0;
       const MutexLock lock(mutex_);
       program_error_.Update(code.status());
-      return JobOutcome::Return();
+      // A program may be missing only for this job, which must not stop every worker for ever.
+      return ErrorCodeOf(code.status()) == v1::RESOURCE_NOT_FOUND ? JobOutcome::Release()
+                                                                  : JobOutcome::Return();
     }
     if (*code == 0) {
       failures_ = 0;
       return JobOutcome::Accept();
     }
     // Ctrl+C also reaches the program. That is not the fault of the job.
+    if (*code == ExitCodeForSignal(SIGINT) || *code == ExitCodeForSignal(SIGTERM))
+      std::this_thread::sleep_for(kSignalDelay);
     if (stop_.received() != 0 && *code == ExitCodeForSignal(stop_.received()))
       return JobOutcome::Return();
     LOG(WARNING) << "attempt " << job.delivery_count << " at " << ToString(job)

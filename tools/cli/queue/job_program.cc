@@ -62,10 +62,10 @@ absl::StatusOr<int> JobProgram::Run(const client::Job& job, const std::string& i
                        {"CONCLAVE_JOB_KEY", key_fits ? key : ""}};
   ASSIGN_OR_RETURN(const int code, RunToEnd(command_, options));
   if (code != kNotExecutable && code != kProgramNotFound) return code;
-  return MakeError(v1::INVALID_REQUEST,
+  return MakeError(v1::RESOURCE_NOT_FOUND,
                    absl::StrCat("the command of --exec has ended with the code ", code,
                                 ", so a program is missing or not executable; correct the command. "
-                                "The job stays in the queue"));
+                                "The job is released"));
 }
 
 }  // namespace conclave::tools

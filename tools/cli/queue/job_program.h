@@ -22,7 +22,8 @@ class JobProgram {
   // Returns an error if the shell cannot parse the command. It does not run the command.
   absl::Status CheckSyntax() const;
   // Runs the command with `input` on its stdin, and waits without a time limit. Returns the exit
-  // code, which is 128 + N after signal N. Returns an error if the command could not start.
+  // code, which is 128 + N after signal N. Returns an error if the command could not start:
+  // RESOURCE_NOT_FOUND if the shell reports a missing program.
   absl::StatusOr<int> Run(const client::Job& job, const std::string& input) const;
 
  private:

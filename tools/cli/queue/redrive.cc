@@ -28,6 +28,8 @@ Redrive::Redrive(const Options& options, AdminSession& admin, Duration timeout,
       originals_(admin.access(), timeout),
       writer_(admin.access(), timeout) {
   client::ProducerOptions producer;
+  // A large record may fit into its topic only with compression.
+  producer.compression = Compression::kGzip;
   BoundDelivery(timeout, producer);
   writer_.MakeProducer(producer);
 }
@@ -144,7 +146,18 @@ absl::Status Redrive::Send(const std::vector<client::ProducerRecord>& records) {
   absl::Status status;
   for (size_t i = 0; i < records.size(); ++i) {
     if (results[i].ok()) ++counts_.sent[records[i].topic];
-    status.Update(results[i]);
+    const v1::ErrorCode code = ErrorCodeOf(results[i]);
+    if (code != v1::MESSAGE_TOO_LARGE && code != v1::INVALID_RECORD) {
+      status.Update(results[i]);
+      continue;
+    }
+    ++counts_.invalid;
+    const std::string why =
+        absl::StrCat("the topic refuses the record of a dead letter: ", results[i].message());
+    LOG_IF(WARNING, options_.skips_invalid && counts_.invalid <= kMaxLetterWarnings) << why;
+    if (!options_.skips_invalid)
+      status.Update(MakeError(code, why + ". --skip-invalid passes over such letters. The next run "
+                                          "repeats the letters near this one"));
   }
   return status;
 }
