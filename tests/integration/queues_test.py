@@ -176,14 +176,27 @@ class QueuesTest(unittest.TestCase):
 
     def test_an_unusable_topic_for_dead_letters(self):
         setting = "config", "set", "--group", self.name, f"errors.deadletterqueue.topic.name={self.dead}"
-        self.assertIn("does not exist", self.cluster.cli(*setting).stderr)
+        self.assertRegex(self.cluster.cli(*setting).stderr, "topic .* does not exist.*\n.*exactly this name")
+        self.assert_fails(self.cluster.cli("config", "set", setting[-1]), "--group NAME")
         self.must("topic", "create", self.name, self.dead)
-        advice = self.cluster.cli(*setting).stderr.partition("Run: conclave ")[2].split()
+        advice = self.cluster.cli(*setting).stderr.partition("Run: conclave ")[2].splitlines()[0].split()
         self.must("produce", self.name, stdin="a\n")
         self.consume("--count", 1, "--exec", "exit 65")
         wait_until(lambda: "cannot be written (1 waiting)" in self.must("group", "describe", self.name), "the problem shows")
         self.must(*advice)
         self.assertEqual(self.cluster.cli(*setting).stderr, "")
+        self.expect(dead_letters=1, dead_letter_problem="")
+
+    def test_dead_letters_at_a_new_leader_wait_for_a_worker(self):
+        self.create("a")
+        self.must("topic", "delete", self.dead)
+        self.must("topic", "create", self.name + "-barrier", "--partitions", 2)
+        self.consume("--count", 1, "--exec", "exit 65")
+        other = 3 - self.admin.describe_topic(self.name).partitions[0].leader
+        self.must("topic", "reassign", self.name, "--to", other, "--replicas", 1)
+        wait_until(lambda: "Start a worker" in self.cluster.cli("group", "describe", self.name).stdout, "the advice")
+        self.must("topic", "undelete", self.dead)
+        self.start_worker(print)
         self.expect(dead_letters=1, dead_letter_problem="")
 
     def test_permissions(self):

@@ -43,8 +43,10 @@ absl::Status ShareOffsets::CheckChange(const std::string& group, int items) cons
   }
   const size_t count = members_.Count(group);
   if (count == 0) return absl::OkStatus();
-  return MakeError(v1::NON_EMPTY_GROUP, absl::StrCat("share group ", group, " has members (", count,
-                                                     "); stop them before you change its offsets"));
+  return MakeError(v1::NON_EMPTY_GROUP,
+                   absl::StrCat("share group ", group, " has members (", count,
+                                "); stop them before you change its offsets. A member that was "
+                                "killed counts until its session ends, after 10 to 45 s"));
 }
 
 void ShareOffsets::Reset(RequestId request, const v1::ResetShareOffsetsRequest& reset, Now now) {

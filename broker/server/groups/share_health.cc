@@ -20,7 +20,8 @@ v1::HealthFinding DeadLettersFail(const ShareStatus& status) {
       absl::StrCat("share group ", Printable(status.group), " cannot write its dead letters"));
   finding.set_cause(status.partition.dead_letter_problem());
   finding.set_next_step(
-      "Repair the topic for dead letters, or change errors.deadletterqueue.topic.name of the "
+      "Start a worker, repair the topic for dead letters, or change "
+      "errors.deadletterqueue.topic.name of the "
       "group. The failed records wait, and the group stops when too many of them wait");
   return finding;
 }

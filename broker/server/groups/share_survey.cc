@@ -154,6 +154,9 @@ class ShareSurvey : public std::enable_shared_from_this<ShareSurvey> {
       const Offset end(stops_early ? bounds.last_stable_offset() : bounds.high_watermark());
       group::CountStoredRecords(*progress, {Offset(bounds.log_start_offset()), end}, WallNow(),
                                 status.partition);
+      if (status.partition.archiving() > 0)
+        status.partition.set_dead_letter_problem(
+            "no worker has read the partition at its present leader. Start a worker");
     }
     status.partition.set_leader_epoch(bounds.leader_epoch());
   }

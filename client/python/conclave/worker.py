@@ -159,7 +159,9 @@ class Worker:
             outcome = "accept"
         except _NotTried:
             outcome = "return"
-        except Reject:
+        except Reject as reject:
+            if reject.args:
+                log.warning("%s is rejected: %s", position_of(lock.job), reject)
             outcome = "reject"
         except Release as release:
             delay = release.delay

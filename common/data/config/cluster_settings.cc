@@ -9,6 +9,7 @@
 #include "common/data/config/controller_config.h"
 #include "common/data/config/definitions.h"
 #include "common/data/config/deleted_topic_policy.h"
+#include "common/data/config/group_config.h"
 #include "common/data/config/kafka_only_settings.h"
 #include "common/data/config/topic_config.h"
 #include "common/data/config/topic_defaults.h"
@@ -68,6 +69,7 @@ const SettingsSchema& ClusterSettings() {
     schema->AddRelatedSchema(
         TopicSettings(),
         "it has no default for the cluster. Use 'conclave topic alter NAME --set key=value'");
+    schema->AddRelatedSchema(GroupSettings(), "use 'conclave config set --group NAME key=value'");
     return schema;
   }();
   return *kSchema;

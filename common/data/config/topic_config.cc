@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/base/error/status_macros.h"
+#include "common/data/config/group_config.h"
 #include "common/data/config/kafka_only_settings.h"
 #include "common/data/feature/release.h"
 
@@ -282,7 +283,11 @@ std::optional<CompressionConfig> CompressionOf(const Settings& settings) {
 }  // namespace
 
 const SettingsSchema& TopicSettings() {
-  static const auto* const kSchema = new SettingsSchema("topic", Definitions());
+  static const auto* const kSchema = [] {
+    auto* schema = new SettingsSchema("topic", Definitions());
+    schema->AddRelatedSchema(GroupSettings(), "use 'conclave config set --group NAME key=value'");
+    return schema;
+  }();
   return *kSchema;
 }
 

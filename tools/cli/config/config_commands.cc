@@ -140,6 +140,25 @@ void WarnAboutDeadLetterTopic(AdminSession& session, const v1::AlterConfigsReque
             << std::endl;
 }
 
+// After a typing error in the name, the intended group would discard its failed records.
+void WarnAboutShareGroup(AdminSession& session, const v1::AlterConfigsRequest& change) {
+  const auto is_for_share_groups = [](const auto& setting) {
+    return !setting.first.starts_with("consumer.");
+  };
+  if (change.resource() != v1::CONFIG_RESOURCE_GROUP ||
+      std::none_of(change.set().begin(), change.set().end(), is_for_share_groups))
+    return;
+  const auto group = session.DescribeGroup(change.name());
+  if (group.ok() ? group->type() == "share" : ErrorCodeOf(group.status()) != v1::GROUP_ID_NOT_FOUND)
+    return;
+  std::cerr
+      << "conclave: group " << Printable(change.name())
+      << (group.ok()
+              ? " is a consumer group, so the settings of share groups have no effect on it"
+              : " does not exist yet; the settings apply to workers that use exactly this name")
+      << std::endl;
+}
+
 int Alter(AdminSession& session, const Globals& globals, const ConfigArguments& arguments) {
   const v1::AlterConfigsRequest request = RequestOf(globals, arguments);
   const auto altered = session.Call(
@@ -148,6 +167,7 @@ int Alter(AdminSession& session, const Globals& globals, const ConfigArguments& 
   if (!altered.ok()) return ReportRefusal(session, request, altered.status());
   PrintDeletions(*altered);
   WarnAboutDeadLetterTopic(session, request);
+  WarnAboutShareGroup(session, request);
   for (const std::string& warning : SettingWarnings(arguments.values, ""))
     std::cerr << "conclave: " << warning << std::endl;
   std::vector<std::string> keys = arguments.keys;

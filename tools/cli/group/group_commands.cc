@@ -408,7 +408,7 @@ int GetOffsets(const Globals& globals, const std::string& name) {
 
 void AddGroupCommands(Command& app, const Globals& globals, Run& run) {
   Command* group =
-      app.AddGroup("group", "List, describe and delete consumer groups and share groups");
+      app.AddGroup("group", "List, describe and delete consumer groups and share groups (queues)");
   Command* list = group->AddCommand("list", "List all groups with their state, members and lag");
   list->Footer(
       "PARTITIONS: the number of partitions for which the group has committed an offset.\n"

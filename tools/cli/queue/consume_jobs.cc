@@ -105,7 +105,9 @@ class JobCommand {
       return JobOutcome::Return();
     LOG(WARNING) << "attempt " << job.delivery_count << " at " << ToString(job)
                  << " has ended with the code " << *code << "; the job is "
-                 << (*code == kRejectExitCode ? "rejected" : "released");
+                 << (*code == kRejectExitCode
+                         ? "rejected"
+                         : "released, and comes again if it has attempts left");
     if (*code == kRejectExitCode) return JobOutcome::Reject();
     if (++failures_ > kFailuresBeforePause) std::this_thread::sleep_for(kFailurePause);
     return JobOutcome::Release();

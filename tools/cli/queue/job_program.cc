@@ -65,7 +65,7 @@ absl::StatusOr<int> JobProgram::Run(const client::Job& job, const std::string& i
   return MakeError(v1::RESOURCE_NOT_FOUND,
                    absl::StrCat("the command of --exec has ended with the code ", code,
                                 ", so a program is missing or not executable; correct the command. "
-                                "The job is released"));
+                                "The job has lost an attempt"));
 }
 
 }  // namespace conclave::tools
