@@ -13,7 +13,8 @@ import install
 from programs import java, write_properties
 from session import Skipped, in_parallel, lines_about
 
-_TEST_TIMEOUT_S = 900
+# Test 0174 writes its records one by one, which takes 15 minutes on a busy machine.
+_TEST_TIMEOUT_S = 1800
 # These tests are long lists of parts, and would end at the first part that fails.
 _SPLIT = ["0045", "0081", "0113", "0137", "0142"]
 # These tests run in the suite's quick mode, because they would write hundreds of megabytes.
