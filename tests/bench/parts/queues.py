@@ -65,9 +65,12 @@ def measure(context, rounds):
             started[KAFKA] = _start_warm_kafka(context, stack)
         for version in context.versions.names:
             context.versions.select(version)
-            started[version] = systems.of_conclave(systems.start_conclave(context, stack))
-            # This load lets the brokers allocate their journals, and create the topic of the coordinators.
-            _run(version, started[version], _LOADS["bulk"], 2)
+            # An older version may have no share groups.
+            with context.attempt(f"The first load ({version})"):
+                conclave = systems.of_conclave(systems.start_conclave(context, stack))
+                # This load lets the brokers allocate their journals, and create the topic of the coordinators.
+                _run(version, conclave, _LOADS["bulk"], 2)
+                started[version] = conclave
         for context.round in range(rounds):
             for name in _LOADS:
                 for label in in_turns(started, context.round):
