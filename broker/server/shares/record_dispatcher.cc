@@ -61,7 +61,7 @@ absl::StatusOr<RecordDispatcher::Turn> RecordDispatcher::Serve(share::SessionId 
   const std::optional<Offset> from = state_.NextRead({session, /*max_records=*/1}, now);
   if (!from) return Turn::kMustWait;
   ShareReceiver& receiver = *members_.Find(session)->receiver;
-  const auto demand = receiver.DemandFor(id_);
+  const auto demand = receiver.DemandFor(id_, state_.counts().waiting);
   if (!demand) return Turn::kWantsNothing;
   RETURN_IF_ERROR(receiver.CheckAccess(id_));
   if (now.mono < next_read_) RETURN_IF_ERROR(read_error_);

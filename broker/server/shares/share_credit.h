@@ -57,8 +57,11 @@ class ShareCredit {
     return true;
   }
 
-  bool IsLeft() {
-    return Spend([](const Balance&) {});
+  // Returns the number of records that are left.
+  int64_t Left() {
+    int64_t records = 0;
+    Spend([&](const Balance& balance) { records = balance.records; });
+    return records;
   }
 
   // Keeps the credit for one partition, for a short time. After a reservation that was not used,

@@ -36,7 +36,7 @@ class ShareReceiver {
   // Returns an error if the member lacks a permission that it needs for the partition.
   virtual absl::Status CheckAccess(const PartitionId& id) = 0;
   // After nullopt, the partition does not ask again before the next call of Wake().
-  virtual std::optional<Demand> DemandFor(const PartitionId& id) = 0;
+  virtual std::optional<Demand> DemandFor(const PartitionId& id, int64_t waiting_records) = 0;
   // The partition has records for the member, but must read or decode them first.
   virtual void OnReadPending(const PartitionId& id) = 0;
   // The session may send the records only after OnConfirmed() with this `round` or a later one.

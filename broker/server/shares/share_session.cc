@@ -166,9 +166,11 @@ void ShareSession::WakeAfter(Duration delay) {
 
 // --- Events of the partitions
 
-std::optional<ShareReceiver::Demand> ShareSession::DemandFor(const PartitionId& id) {
+std::optional<ShareReceiver::Demand> ShareSession::DemandFor(const PartitionId& id,
+                                                             int64_t waiting_records) {
   Attachment& attachment = partitions_.at(id);
-  if (credit_state_ != CreditState::kGranted || is_closing_ || !credit_->IsLeft()) {
+  const int64_t credit = credit_->Left();
+  if (credit_state_ != CreditState::kGranted || is_closing_ || credit == 0) {
     attachment.has_lost_turn |= std::exchange(attachment.awaits_read, false);
     return std::nullopt;
   }
@@ -178,7 +180,10 @@ std::optional<ShareReceiver::Demand> ShareSession::DemandFor(const PartitionId& 
     WakeAfter(std::clamp(throttle, Duration::Milliseconds(2), Duration::Milliseconds(500)));
     return std::nullopt;
   }
-  if (stream_->pending_bytes() > 0 ||
+  // Kafka's response also waits for the results of its acknowledgements. Unless there is a backlog,
+  // another member can take the records sooner, or this one can take more of them afterwards.
+  const bool is_too_early = poll_ && missing_results_ > 0 && waiting_records < credit;
+  if (is_too_early || stream_->pending_bytes() > 0 ||
       unconfirmed_bytes_ + response_bytes_ >= kMaxUnsentShareBytes / 4) {
     must_wake_ = true;
     return std::nullopt;

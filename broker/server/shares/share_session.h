@@ -71,7 +71,7 @@ class ShareSession : private MessageHandler<v1::ShareSessionRequest>, private Sh
   void OnClosed(absl::Status) override;
 
   absl::Status CheckAccess(const PartitionId& id) override;
-  std::optional<Demand> DemandFor(const PartitionId& id) override;
+  std::optional<Demand> DemandFor(const PartitionId& id, int64_t waiting_records) override;
   void OnReadPending(const PartitionId& id) override;
   void OnLocked(const PartitionId& id, uint64_t round, Locked locked) override;
   void OnConfirmed(const PartitionId& id, uint64_t round) override;

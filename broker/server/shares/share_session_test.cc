@@ -59,6 +59,18 @@ TEST_F(ShareSessionTest, APollEndsWithItsFirstRecordsOrItsTime) {
   EXPECT_TRUE(member.received.credit_has_ended());
 }
 
+TEST_F(ShareSessionTest, APollTakesFewRecordsOnlyAfterItsResults) {
+  Append(0, 2);
+  Member& member = Join("m", "added {} credit: 1");
+  coordinator_error_ = MakeError(v1::NOT_COORDINATOR, "moved");
+  Acknowledge(member, 0, "ACCEPT");
+  Send(member, "credit: 5 poll { max_wait_ms: 500 }");
+  EXPECT_EQ(member.TakeDeliveries(), "0-0x1 ");
+  coordinator_error_ = absl::OkStatus();
+  RunMilliseconds(200);
+  EXPECT_EQ(member.TakeDeliveries(), "1-1x1 ");
+}
+
 TEST_F(ShareSessionTest, AHalfCloseWaitsForResultsAndReleasesTheRest) {
   Append(0, 2);
   Member& member = Join("m", "added {} credit: 2");
