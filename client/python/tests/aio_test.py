@@ -31,10 +31,11 @@ class AioTest(ClusterCase):
                 if not name.startswith("_"):
                     with self.subTest(kind=kind, name=name):
                         form = getattr(getattr(aio, kind), name)
-                        # transaction() returns an object for `async with`.
-                        self.assertEqual(inspect.iscoroutinefunction(form), name != "transaction")
-                        self.assertEqual(inspect.signature(form).parameters,
-                                         inspect.signature(method).parameters)
+                        # transaction() returns an object for `async with`. Signal handlers call stop().
+                        self.assertEqual(inspect.iscoroutinefunction(form), name not in ("transaction", "stop"))
+                        # The handler of a worker is a coroutine function, too.
+                        self.assertEqual(str(inspect.signature(form).parameters).replace("Awaitable[object]", "object"),
+                                         str(inspect.signature(method).parameters))
 
     @in_event_loop
     async def test_records_go_from_the_producer_to_the_consumer_in_order(self):

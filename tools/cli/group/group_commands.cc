@@ -107,10 +107,7 @@ Json ToJson(const v1::GroupDescription& group) {
           {"state", group.state()},
           {"epoch", group.epoch()},
           {"coordinator", group.coordinator()},
-          {"members", members},
-          {"type", group.type()},
-          {"protocol_type", group.protocol_type()},
-          {"protocol", group.protocol()}};
+          {"members", members}};
 }
 
 std::string Joined(const google::protobuf::RepeatedPtrField<v1::GroupTopicPartitions>& topics) {
@@ -247,6 +244,9 @@ void PrintGroups(AdminSession& session, const Globals& globals, const Groups& gr
     } else {
       PrintGroup(groups[i], progresses[i]);
     }
+    object.Set("type", groups[i].type());
+    object.Set("protocol_type", groups[i].protocol_type());
+    object.Set("protocol", groups[i].protocol());
     json.Add(object);
   }
   if (globals.json()) PrintJson({{"groups", json}});
