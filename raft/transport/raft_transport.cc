@@ -91,7 +91,7 @@ class RaftTransport::Inbound : public MessageHandler<v1::RaftMessage> {
     const auto newest = peer ? owner.newest_.find(*peer) : owner.newest_.end();
     const bool was_newest = newest != owner.newest_.end() && newest->second == this;
     if (was_newest) owner.newest_.erase(newest);
-    owner.inbound_.erase(this);  // Destroys this.
+    owner.inbound_.Take(this).reset();  // Destroys this.
     if (was_newest && owner.receiver_.on_stream_reset) owner.receiver_.on_stream_reset(*peer);
   }
 
@@ -111,7 +111,7 @@ void RaftTransport::AddMethods(MethodTable& table) {
       raft_methods::kMessages, executor_, [this](std::unique_ptr<Inbound::Stream> stream) {
         auto inbound = std::make_unique<Inbound>(*this, std::move(stream));
         Inbound* raw = inbound.get();
-        inbound_.emplace(raw, std::move(inbound));
+        inbound_.Add(std::move(inbound));
         raw->Start();
       });
 }

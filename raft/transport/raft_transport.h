@@ -9,6 +9,7 @@
 
 #include "common/base/executor/executor.h"
 #include "common/base/random/random.h"
+#include "common/base/types/owned_set.h"
 #include "common/network/rpc/client.h"
 #include "common/network/rpc/raft_methods.h"
 #include "common/network/rpc/server.h"
@@ -54,7 +55,7 @@ class RaftTransport : public MessagePort {
   const Random random_;
   Receiver receiver_;
   std::map<std::pair<std::string, NodeId>, std::unique_ptr<Outbound>> outbound_;
-  std::map<Inbound*, std::unique_ptr<Inbound>> inbound_;
+  OwnedSet<Inbound> inbound_;
   // The latest incoming stream from each peer.
   std::map<ReplicaKey, Inbound*> newest_;
 };

@@ -1,11 +1,12 @@
 #include "common/network/rpc/unary_call.h"
 
-#include <map>
 #include <utility>
+#include <vector>
 
 #include "absl/base/thread_annotations.h"
 #include "common/base/error/error.h"
 #include "common/base/executor/mutex.h"
+#include "common/base/types/owned_set.h"
 
 namespace conclave {
 namespace {
@@ -16,7 +17,7 @@ class UnaryCall;
 struct OpenCalls {
   UnaryHandler handle;
   Mutex mutex;
-  std::map<UnaryCall*, std::unique_ptr<UnaryCall>> calls ABSL_GUARDED_BY(mutex);
+  OwnedSet<UnaryCall> calls ABSL_GUARDED_BY(mutex);
 };
 
 // The stream of a call for as long as a response can be sent on it. The call and its UnaryAnswer
@@ -94,9 +95,7 @@ class UnaryCall : public StreamHandler {
     std::unique_ptr<UnaryCall> self;
     const std::shared_ptr<OpenCalls> open = open_;
     const MutexLock lock(open->mutex);
-    const auto it = open->calls.find(this);
-    self = std::move(it->second);
-    open->calls.erase(it);
+    self = open->calls.Take(this);
   }
 
  private:
@@ -115,9 +114,9 @@ class Acceptor {
     open_->handle = std::move(handle);
   }
   ~Acceptor() {
-    std::map<UnaryCall*, std::unique_ptr<UnaryCall>> calls;
+    std::vector<std::unique_ptr<UnaryCall>> calls;
     const MutexLock lock(open_->mutex);
-    calls.swap(open_->calls);
+    calls = open_->calls.TakeAll();
   }
 
   void Accept(std::unique_ptr<ServerStream> stream, RequestContext context) {
@@ -125,7 +124,7 @@ class Acceptor {
     UnaryCall* raw = call.get();
     {
       const MutexLock lock(open_->mutex);
-      open_->calls.emplace(raw, std::move(call));
+      open_->calls.Add(std::move(call));
     }
     raw->Start();
   }

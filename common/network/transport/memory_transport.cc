@@ -11,6 +11,7 @@
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/executor/mutex.h"
+#include "common/base/types/owned_set.h"
 #include "common/data/config/endpoint.h"
 #include "common/network/transport/memory_stream.h"
 #include "common/network/transport/not_sent.h"
@@ -207,7 +208,7 @@ class MemoryTransport : public Transport {
 
   ~MemoryTransport() override {
     const MutexLock lock(calls_->mutex);
-    calls_->open.clear();
+    calls_->open.Clear();
   }
 
   absl::StatusOr<std::unique_ptr<Server>> Listen(const std::string& endpoint,
@@ -229,7 +230,7 @@ class MemoryTransport : public Transport {
     StreamedCall* raw = call.get();
     {
       const MutexLock lock(calls_->mutex);
-      calls_->open.emplace(raw, std::move(call));
+      calls_->open.Add(std::move(call));
     }
     // Open the stream on the executor, so that the response cannot arrive before `stream` is
     // stored.
@@ -237,7 +238,7 @@ class MemoryTransport : public Transport {
                    &executor, request = std::move(request)]() mutable {
       {
         const MutexLock lock(calls->mutex);
-        if (calls->open.count(raw) == 0) return;  // The transport has been destroyed.
+        if (!calls->open.Contains(raw)) return;  // The transport has been destroyed.
       }
       auto stream = network->Open(node, endpoint, method, options, executor, raw);
       stream->Send(std::move(request));
@@ -250,7 +251,7 @@ class MemoryTransport : public Transport {
   struct StreamedCall;
   struct Calls {
     Mutex mutex;
-    std::map<StreamedCall*, std::unique_ptr<StreamedCall>> open ABSL_GUARDED_BY(mutex);
+    OwnedSet<StreamedCall> open ABSL_GUARDED_BY(mutex);
   };
 
   // Implements a unary call as a stream with one message in each direction.
@@ -264,10 +265,8 @@ class MemoryTransport : public Transport {
       std::unique_ptr<StreamedCall> self;
       {
         const MutexLock lock(calls->mutex);
-        const auto it = calls->open.find(this);
-        if (it == calls->open.end()) return;
-        self = std::move(it->second);
-        calls->open.erase(it);
+        self = calls->open.Take(this);
+        if (self == nullptr) return;
       }
       if (!status.ok()) {
         done(std::move(status));
