@@ -9,7 +9,7 @@ namespace conclave::broker {
 namespace {
 
 constexpr size_t kMaxShareFindings = 5;
-constexpr Duration kDeletionWarningTime = Duration::Seconds(3600);
+constexpr Duration kLossWarningTime = Duration::Seconds(3600);
 
 using FindingsByGroup = std::map<std::string, v1::HealthFinding>;
 
@@ -39,6 +39,19 @@ v1::HealthFinding RecordsDeleted(const ShareStatus& status) {
   return finding;
 }
 
+v1::HealthFinding RecordsDiscarded(const ShareStatus& status) {
+  v1::HealthFinding finding;
+  finding.set_problem(v1::HEALTH_PROBLEM_SHARE_RECORDS_DISCARDED);
+  finding.set_is_warning(true);
+  finding.set_what(absl::StrCat("share group ", Printable(status.group), " has discarded records"));
+  finding.set_cause(
+      "they were rejected or failed too often, and the group had no topic for dead letters");
+  finding.set_next_step(
+      "'conclave group describe' shows their number. To keep such records, set "
+      "errors.deadletterqueue.topic.name for the group");
+  return finding;
+}
+
 void AddToFinding(const ShareStatus& status, v1::HealthFinding (*create)(const ShareStatus&),
                   FindingsByGroup& findings) {
   if (!findings.contains(status.group)) {
@@ -53,26 +66,36 @@ void AddToFinding(const ShareStatus& status, v1::HealthFinding (*create)(const S
 
 }  // namespace
 
+void ShareHealth::Total::Set(int64_t next, MonotonicTime now) {
+  if (std::exchange(value, next) < next) grown_at = now;
+}
+
+bool ShareHealth::Total::HasGrownRecently(MonotonicTime now) const {
+  return grown_at && now < *grown_at + kLossWarningTime;
+}
+
 void ShareHealth::Update(const std::vector<ShareStatus>& statuses, MonotonicTime now) {
-  const auto earlier = std::exchange(deletions_, {});
+  const auto earlier = std::exchange(losses_, {});
   FindingsByGroup failing;
   FindingsByGroup losing;
+  FindingsByGroup discarding;
   for (const ShareStatus& status : statuses) {
     if (!status.partition.dead_letter_problem().empty())
       AddToFinding(status, DeadLettersFail, failing);
     const std::pair key(status.group, PartitionIdIn(status.partition));
     const auto known = earlier.find(key);
-    Deletions& deletions = deletions_[key] =
-        known == earlier.end() ? Deletions{status.stored_deleted, std::nullopt} : known->second;
+    Losses& losses = losses_[key] = known == earlier.end()
+                                        ? Losses{{status.stored_deleted}, {status.stored_discarded}}
+                                        : known->second;
     if (!status.partition.has_error()) {
-      const int64_t total = status.partition.totals().deleted();
-      if (std::exchange(deletions.total, total) < total) deletions.grown_at = now;
+      losses.deleted.Set(status.partition.totals().deleted(), now);
+      losses.discarded.Set(status.partition.totals().discarded(), now);
     }
-    if (deletions.grown_at && now < *deletions.grown_at + kDeletionWarningTime)
-      AddToFinding(status, RecordsDeleted, losing);
+    if (losses.deleted.HasGrownRecently(now)) AddToFinding(status, RecordsDeleted, losing);
+    if (losses.discarded.HasGrownRecently(now)) AddToFinding(status, RecordsDiscarded, discarding);
   }
   findings_.clear();
-  for (FindingsByGroup* findings : {&failing, &losing}) {
+  for (FindingsByGroup* findings : {&failing, &losing, &discarding}) {
     for (auto& [name, finding] : *findings) findings_.push_back(std::move(finding));
   }
 }

@@ -16,7 +16,7 @@
 namespace conclave::broker {
 
 // Finds the problems of share groups in repeated surveys: dead letters that cannot be written, and
-// records that were deleted within the last hour before a member had finished them. It remembers
+// unfinished records that were deleted or discarded within the last hour. It remembers
 // only the partitions of the last survey. Not thread-safe.
 class ShareHealth {
  public:
@@ -27,13 +27,20 @@ class ShareHealth {
   const std::vector<v1::HealthFinding>& findings() const { return findings_; }
 
  private:
-  struct Deletions {
-    int64_t total = 0;
-    // Absent: the total has not grown since the first survey.
-    std::optional<MonotonicTime> grown_at;
+  struct Total {
+    void Set(int64_t next, MonotonicTime now);
+    bool HasGrownRecently(MonotonicTime now) const;
+
+    int64_t value = 0;
+    // Absent: the value has not grown since the first survey.
+    std::optional<MonotonicTime> grown_at = std::nullopt;
+  };
+  struct Losses {
+    Total deleted;
+    Total discarded;
   };
 
-  std::map<std::pair<std::string, PartitionId>, Deletions> deletions_;
+  std::map<std::pair<std::string, PartitionId>, Losses> losses_;
   std::vector<v1::HealthFinding> findings_;
 };
 

@@ -24,6 +24,18 @@ TEST(ShareHealthTest, WarnsForAnHourAfterRecordsWereDeleted) {
   EXPECT_EQ(findings(8, 3610), 0u);
 }
 
+TEST(ShareHealthTest, WarnsOfNewlyDiscardedRecords) {
+  ShareHealth health;
+  ShareStatus status{"g", {}, 0, /*stored_discarded=*/3};
+  status.partition.mutable_totals()->set_discarded(3);
+  health.Update({status}, MonotonicTime());
+  EXPECT_TRUE(health.findings().empty());
+  status.partition.mutable_totals()->set_discarded(4);
+  health.Update({status}, MonotonicTime());
+  ASSERT_EQ(health.findings().size(), 1u);
+  EXPECT_EQ(health.findings()[0].problem(), v1::HEALTH_PROBLEM_SHARE_RECORDS_DISCARDED);
+}
+
 TEST(ShareHealthTest, ReportsFailingDeadLettersOfAFewGroups) {
   std::vector<ShareStatus> statuses(20);
   for (size_t i = 0; i < statuses.size(); ++i) {

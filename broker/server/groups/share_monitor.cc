@@ -20,7 +20,8 @@ void AddStoredStatuses(const std::string& name, const group::ShareGroup& group,
     partition.set_topic_id(id.topic.ToBytes());
     partition.set_partition(id.index.value());
     partition.set_start_offset(stored.progress().start_offset().value());
-    statuses.push_back({name, std::move(partition), stored.progress().totals.deleted});
+    statuses.push_back({name, std::move(partition), stored.progress().totals.deleted,
+                        stored.progress().totals.discarded});
   }
 }
 
@@ -31,7 +32,8 @@ void ShareMonitor::Complete(const std::string& group,
                             std::function<void(v1::DescribeShareOffsetsResponse)> done) const {
   std::vector<ShareStatus> statuses;
   for (const auto& partition : stored.partitions())
-    statuses.push_back({group, partition, partition.totals().deleted()});
+    statuses.push_back(
+        {group, partition, partition.totals().deleted(), partition.totals().discarded()});
   SurveyShares(peers_, find_, std::move(statuses), kMaxAgesOfResponse,
                [done = std::move(done)](std::vector<ShareStatus> completed) {
                  v1::DescribeShareOffsetsResponse response;

@@ -12,8 +12,9 @@ namespace conclave::broker {
 struct ShareStatus {
   std::string group;
   v1::SharePartitionDescription partition;
-  // The total of deleted records that the coordinator had stored before it asked the leader.
+  // The totals that the coordinator had stored before it asked the leader.
   int64_t stored_deleted = 0;
+  int64_t stored_discarded = 0;
 
   int64_t Unfinished() const {
     return partition.waiting() + partition.locked() + partition.delayed() + partition.archiving();
