@@ -7,12 +7,14 @@
 
 #include "absl/status/status.h"
 #include "broker/group/actions.h"
+#include "broker/group/copy_rules.h"
 #include "broker/group/image.h"
 #include "broker/group/names.h"
 #include "broker/group/record_writer.h"
 #include "broker/group/records.h"
 #include "broker/group/rewound_offsets.h"
 #include "broker/group/runtime_types.h"
+#include "broker/group/shares/copied_progress.h"
 #include "broker/group/shares/share_checks.h"
 #include "broker/group/topic_view.h"
 #include "broker/group/types.h"
@@ -37,11 +39,8 @@ std::optional<StoredOffset> CopiedOffsetFor(const GroupRuntime& runtime,
                                             const v1::CopyOffsetsRequest::Offset& asked,
                                             WallTime now) {
   const PartitionId id = PartitionIdIn(asked);
+  if (!MayCopyOffset(runtime.topics(), copy.link_id(), asked)) return std::nullopt;
   const TopicView::Named* topic = runtime.topics().Find(id.topic);
-  if (!asked.has_offset() || asked.offset() < 0 || asked.offset() > kMaxCommittedOffset ||
-      topic == nullptr || asked.partition() < 0 || asked.partition() >= topic->partitions ||
-      copy.link_id() == 0 || runtime.topics().links().CopyingLinkOf(id.topic) != copy.link_id())
-    return std::nullopt;
   // The leader epochs of the source have no meaning here.
   StoredOffset next{Offset(asked.offset()), LeaderEpoch(-1), asked.metadata(), topic->name, now};
   if (next.metadata.size() > runtime.config().max_offset_metadata_bytes) next.metadata.clear();
@@ -59,13 +58,11 @@ std::optional<StoredOffset> CopiedOffsetFor(const GroupRuntime& runtime,
   return is_same && !is_old ? std::nullopt : std::optional(next);
 }
 
-// Returns true if the group has an offset that the link may not replace, also in a promoted topic.
 bool HasOwnOffsets(const GroupRuntime& runtime, const v1::CopyOffsetsRequest& copy) {
   const Group* group = runtime.speculative().Find(copy.group());
   return group != nullptr && std::ranges::any_of(group->offsets, [&](const auto& entry) {
-           return entry.second.moved_from_link == copy.link_id() ||
-                  (!runtime.topics().IsDeleted(entry.first.topic) &&
-                   runtime.topics().links().CopyingLinkOf(entry.first.topic) != copy.link_id());
+           return IsOwnOffset(runtime.topics(), copy.link_id(), entry.first.topic,
+                              entry.second.moved_from_link);
          });
 }
 
@@ -73,6 +70,9 @@ bool HasOwnOffsets(const GroupRuntime& runtime, const v1::CopyOffsetsRequest& co
 
 void StoreCopiedOffsets(GroupRuntime& runtime, const PresentMembers& members, RequestId request,
                         const v1::CopyOffsetsRequest& copy, Now now) {
+  if (copy.is_share_group() ||
+      (copy.offsets().empty() && runtime.speculative().FindShareGroup(copy.group()) != nullptr))
+    return StoreCopiedProgress(runtime, members, request, copy, now);
   if (!runtime.AcceptRequest(request, now)) return;
   absl::Status valid = CheckGroupId(copy.group());
   valid.Update(CheckIsNoShareGroup(runtime, copy.group(), v1::INCONSISTENT_GROUP_PROTOCOL));

@@ -81,6 +81,26 @@ class PlainLinkTest(LinkCase):
         self.assertRegex(self.new.cli("link", "verify", "orders").stdout, r"orders-\d has the offsets (\d+) to \1, the last from producer")
         self.new.must("link", "delete", "orders")
 
+    def test_a_share_group_moves(self):
+        def work(cluster, count):
+            return cluster.must("consume", "jobs", "--share-group", "workers", "--count", count).split()
+
+        self.link("jobs", "--partitions", 1)
+        done = work(self.old, 8)
+        self.refused(self.new, "settings of share group", "link", "move-group", "jobs", "workers", code=0)
+        done += work(self.new, 5)
+        self.new.must("link", "promote", "jobs")
+        self.assertCountEqual(done + work(self.new, 7), [f"record-{i}" for i in range(20)])
+
+    def test_a_share_group_repeats_jobs_only_with_consent(self):
+        work = ("consume", "retries", "--share-group", "retriers", "--count")
+        self.link("retries", "--partitions", 1)
+        self.old.must("config", "set", "--group", "retriers", "share.retry.backoff.ms=1m")
+        self.old.must(*work, 20, "--exec", "grep -qv record-17")
+        self.refused(self.new, "(up to 2)", "link", "promote", "retries", "--timeout", 3, code=3)
+        self.refused(self.new, "(up to 2)", "link", "promote", "retries", "--accept-repeats", code=0)
+        self.assertCountEqual(self.new.must(*work, 3).split(), ["record-17", "record-18", "record-19"])
+
     def test_an_overtaken_copy_stops_until_its_repair(self):
         self.link("logs")
         self.new.must("link", "pause", "logs")

@@ -36,6 +36,8 @@ class OldDataTest(unittest.TestCase):
             with self.subTest(archive):
                 cluster = self.unpack(archive)
                 self.check(cluster)
+                if [int(it) for it in archive.split("/")[-2].split(".")] >= [0, 4, 0]:
+                    self.check_share_group(cluster)
                 cluster.kill()
 
     def check(self, cluster):
@@ -57,6 +59,11 @@ class OldDataTest(unittest.TestCase):
             self.assertIn("alice", cluster.conclave(command, "list"))
         cluster.conclave("cluster", "upgrade")
         cluster.conclave("produce", "events", stdin="new")
+
+    def check_share_group(self, cluster):
+        cluster.conclave("produce", "jobs", stdin="new")
+        self.assertCountEqual(cluster.conclave("consume", "jobs", "--share-group", "workers", "--count", 2).split(),
+                              ["bad", "new"])
 
     def test_a_directory_of_a_higher_level_is_refused_and_not_changed(self):
         cluster = self.unpack(ARCHIVES[-1])

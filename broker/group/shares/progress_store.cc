@@ -86,10 +86,11 @@ absl::StatusOr<v1::ClaimShareProgressResponse> ProgressStore::TryClaim(
   RETURN_IF_ERROR(CheckShareGroupExists(runtime_, group));
   RETURN_IF_ERROR(CheckPartitionExists(runtime_.topics(), id));
   const StoredProgress* stored = writer.image().FindProgress(group, id);
-  const ProgressOrigin origin =
+  ProgressOrigin origin =
       stored != nullptr
           ? stored->origin()
           : NewProgressOrigin(*writer.image().FindShareGroup(group), runtime_.topics(), id);
+  origin.moved_from_link = runtime_.topics().links().CopyingLinkOf(id.topic);
   v1::ClaimShareProgressResponse response;
   if (stored == nullptr) {
     response.set_is_new_partition(id.index.value() >= origin.initial_partitions);

@@ -57,7 +57,7 @@ ProgressOrigin NewProgressOrigin(const ShareGroup& group, const TopicView& topic
   const auto other = group.partitions.lower_bound({id.topic, PartitionIndex(0)});
   const bool has_begun = other != group.partitions.end() && other->first.topic == id.topic;
   return {has_begun ? other->second.origin().initial_partitions : topics.Find(id.topic)->partitions,
-          EpochOfLastTruncation(topics, id)};
+          EpochOfLastTruncation(topics, id), topics.links().CopyingLinkOf(id.topic)};
 }
 
 }  // namespace conclave::group

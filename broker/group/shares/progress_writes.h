@@ -28,7 +28,7 @@ void PutProgress(RecordWriter& writer, const std::string& group, const Partition
 size_t DropProgress(RecordWriter& writer, const std::string& group,
                     const std::function<bool(const PartitionId&)>& selects);
 
-// Returns the origin for progress that starts now. The topic must exist.
+// Returns the origin for progress that a client starts now. The topic must exist.
 ProgressOrigin NewProgressOrigin(const ShareGroup& group, const TopicView& topics,
                                  const PartitionId& id);
 

@@ -15,7 +15,9 @@ TEST_F(ShareChecksTest, ANameBelongsToOneKindOfGroup) {
   TestMember consumer(*this, "g");
   consumer.Connect();
   EXPECT_EQ(EndOf(consumer.stream()), v1::INCONSISTENT_GROUP_PROTOCOL);
-  Call<v1::CopyOffsetsResponse>(&GroupCoordinator::CopyOffsets, {});
+  v1::CopyOffsetsRequest copy;
+  copy.add_offsets();
+  Call<v1::CopyOffsetsResponse>(&GroupCoordinator::CopyOffsets, copy);
   EXPECT_EQ(code(), v1::INCONSISTENT_GROUP_PROTOCOL);
 
   Call<v1::DeleteGroupResponse>(&GroupCoordinator::DeleteGroup, {});

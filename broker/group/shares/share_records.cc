@@ -58,7 +58,8 @@ absl::Status ApplyProgressHead(std::optional<std::string_view> bytes, StoredProg
   if (!HasPossibleNumbers(head))
     return DamagedRecord("the progress of a share group is impossible");
   stored.SetHead(std::move(head),
-                 ProgressOrigin{in.initial_partitions(), LeaderEpoch(in.restore_epoch())});
+                 ProgressOrigin{in.initial_partitions(), LeaderEpoch(in.restore_epoch()),
+                                in.moved_from_link()});
   return absl::OkStatus();
 }
 
@@ -110,6 +111,7 @@ GroupRecord RecordOfShareProgress(const std::string& group, const PartitionId& i
   *out.mutable_progress() = share::ToProto(head);
   out.set_initial_partitions(origin.initial_partitions);
   out.set_restore_epoch(origin.restore_epoch.value());
+  out.set_moved_from_link(origin.moved_from_link);
   return MakeRecord(ShareProgressTombstone(group, id).key, std::move(value));
 }
 

@@ -16,6 +16,7 @@ namespace conclave::group {
 struct ProgressOrigin {
   int32_t initial_partitions = 0;
   LeaderEpoch restore_epoch{0};
+  uint64_t moved_from_link = 0;
 
   friend bool operator==(const ProgressOrigin&, const ProgressOrigin&) = default;
 };

@@ -53,7 +53,9 @@ void CutTruncatedProgress(GroupRuntime& runtime, const std::string& group, const
                              progress.end.offset.value(), " after a restore or a rewind"));
   }
   RecordWriter writer = runtime.NewWriter(now);
-  PutProgress(writer, group, id, std::move(progress), {stored->origin().initial_partitions, last});
+  ProgressOrigin origin = stored->origin();
+  origin.restore_epoch = last;
+  PutProgress(writer, group, id, std::move(progress), origin);
   runtime.Finish(writer, {}, now);
 }
 

@@ -126,7 +126,9 @@ void Obstacles::CheckGroup(const std::string& name, const CopiedGroups& before,
               ? ", because the group has members in this cluster; stop them for a moment"
               : "; see 'conclave link status'"));
     }
-    if (position.here > wanted && !group.has_members_here && !std::exchange(has_warned, true))
+    // Kafka's share consumers skip to the end if they start here before the first copied offset.
+    const bool may_have_skipped = !group.has_members_here || group.is_share_group;
+    if (position.here > wanted && may_have_skipped && !std::exchange(has_warned, true))
       warnings.push_back(
           named +
           "it continues at the offsets that it has committed in this cluster. That is right if it "
@@ -138,6 +140,25 @@ void Obstacles::CheckGroup(const std::string& name, const CopiedGroups& before,
   }
 }
 
+void Obstacles::CheckFinishedRecords(const std::string& name, const CopiedGroup& group,
+                                     bool accepts_repeats) {
+  if (group.has_members_at_source) return;
+  for (const auto& [key, position] : group.positions) {
+    if (position.finished_after == 0) continue;
+    const std::string text =
+        absl::StrCat("share group ", SourceText(name), " may repeat finished records of ",
+                     key.first, "-", key.second, " (",
+                     position.finished_after ? absl::StrCat("up to ", *position.finished_after)
+                                             : "the source does not report their number",
+                     "), because a link copies only its start offset");
+    if (!accepts_repeats && !position.has_moved)
+      return obstacles.push_back(text +
+                                 ". Stop the producers, and let the workers finish all records at "
+                                 "the source; or promote with --accept-repeats");
+    warnings.push_back(text);
+  }
+}
+
 std::vector<std::string> Obstacles::Shortened(std::vector<std::string> texts) {
   constexpr size_t kMaxTexts = 100;
   if (texts.size() > kMaxTexts) {
@@ -146,6 +167,12 @@ std::vector<std::string> Obstacles::Shortened(std::vector<std::string> texts) {
   }
   for (std::string& text : texts) text = Printable(text);
   return texts;
+}
+
+std::string DescribeMissingGroupSettings(const std::string& name) {
+  return absl::StrCat("a link does not copy the settings of share group ", SourceText(name),
+                      ", such as its topic for dead letters. Set them with 'conclave config set "
+                      "--group' before you start its workers here");
 }
 
 std::string DescribePossibleLoss(const std::string& name, const LinkedTopic& topic,

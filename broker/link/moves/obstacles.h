@@ -23,6 +23,10 @@ struct Obstacles {
   // Adds at most one obstacle for a group. It may be missing from both observations.
   void CheckGroup(const std::string& name, const CopiedGroups& before, const CopiedGroups& after,
                   const SourceEnds& ends);
+  // Adds an obstacle if a stopped share group may get finished records again. Adds only a warning
+  // if the operator accepts that, or if the group has already moved.
+  void CheckFinishedRecords(const std::string& name, const CopiedGroup& group,
+                            bool accepts_repeats);
   // Adds an obstacle if the group has not read records of the source that precede the copy.
   void CheckGroupStart(const std::string& name, const CopiedGroup& group,
                        const LinkedTopics& topics, const SourceEnds& ends, const LinkState& links);
@@ -38,6 +42,9 @@ struct Obstacles {
   std::vector<std::string> obstacles;
   std::vector<std::string> warnings;
 };
+
+// Returns a text that asks the operator to give a share group its settings.
+std::string DescribeMissingGroupSettings(const std::string& name);
 
 // Returns a text that says which records a forced promotion of the topic may leave behind.
 std::string DescribePossibleLoss(const std::string& name, const LinkedTopic& topic,

@@ -61,5 +61,21 @@ TEST_F(ObstaclesTest, AGroupMustHaveStoppedAndHaveItsOffsets) {
   EXPECT_THAT(Found(), ::testing::HasSubstr("has members at the source"));
 }
 
+TEST_F(ObstaclesTest, AShareGroupMustNotRepeatFinishedRecords) {
+  const auto check = [this](std::optional<int64_t> finished_after, bool accepts = false) {
+    group_.positions[{"t", 0}].finished_after = finished_after;
+    Obstacles found;
+    found.CheckFinishedRecords("g", group_, accepts);
+    return absl::StrJoin(found.obstacles, "") + "|" + absl::StrJoin(found.warnings, "");
+  };
+  EXPECT_EQ(check(0), "|");
+  using ::testing::StartsWith;
+  EXPECT_THAT(check(2), StartsWith("share group g may repeat finished records of t-0 (up to 2)"));
+  EXPECT_THAT(check(std::nullopt), StartsWith("share group g may repeat"));
+  EXPECT_THAT(check(2, /*accepts=*/true), StartsWith("|share group g may repeat"));
+  group_.positions[{"t", 0}].has_moved = true;
+  EXPECT_THAT(check(2), StartsWith("|share group g may repeat"));
+}
+
 }  // namespace
 }  // namespace conclave::link

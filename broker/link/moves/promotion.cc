@@ -6,6 +6,7 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
+#include "broker/link/source/source_metadata.h"
 #include "broker/link/source/source_offsets.h"
 #include "broker/link/sync/acl_sync.h"
 #include "broker/link/sync/topic_sync.h"
@@ -60,7 +61,7 @@ Future<absl::StatusOr<v1::MoveLinkGroupsResponse>> Promotion::MoveGroups(
                         "the link has promoted all its topics, and copies no offsets any more. "
                         "Start the consumers in this cluster");
   if (co_await ObserveTwice()) {
-    for (const std::string& group : request.groups()) CheckGroup(group);
+    for (const std::string& group : request.groups()) CheckGroup(group, /*accepts_repeats=*/false);
     // The link does not change the ACLs of a group after it has moved.
     const auto acls = co_await SyncAcls(Ends(), after_.groups);
     if (!acls.ok()) found_.obstacles.emplace_back(acls.status().message());
@@ -71,11 +72,15 @@ Future<absl::StatusOr<v1::MoveLinkGroupsResponse>> Promotion::MoveGroups(
   co_return response;
 }
 
-void Promotion::CheckGroup(const std::string& name) {
+void Promotion::CheckGroup(const std::string& name, bool accepts_repeats) {
   found_.CheckGroup(name, before_.groups, after_.groups, after_.ends);
-  if (after_.groups.contains(name))
-    found_.CheckGroupStart(name, after_.groups.at(name), topics_, after_.ends,
-                           local_.image().links());
+  if (!after_.groups.contains(name)) return;
+  const CopiedGroup& group = after_.groups.at(name);
+  found_.CheckGroupStart(name, group, topics_, after_.ends, local_.image().links());
+  if (!group.is_share_group) return;
+  found_.CheckFinishedRecords(name, group, accepts_repeats);
+  if (local_.image().ConfigsOfGroup(name).empty())
+    found_.warnings.push_back(DescribeMissingGroupSettings(name));
 }
 
 Future<absl::Status> Promotion::Observe(Observation& observation) {
@@ -113,8 +118,14 @@ Future<bool> Promotion::FindObstacles(const v1::PromoteLinkRequest& request) {
   for (const Observation* each : {&before_, &after_}) {
     for (const auto& [name, group] : each->groups) groups.insert(name);
   }
-  for (const std::string& name : request.ignored_groups()) groups.erase(name);
-  for (const std::string& name : groups) CheckGroup(name);
+  for (const std::string& name : request.ignored_groups()) {
+    groups.erase(name);
+    if (after_.groups.contains(name) && after_.groups.at(name).is_share_group)
+      found_.warnings.push_back(absl::StrCat("the ignored share group ", SourceText(name),
+                                             " may skip or repeat records. Check it with 'conclave "
+                                             "group describe' before you start its workers"));
+  }
+  for (const std::string& name : groups) CheckGroup(name, request.accepts_repeats());
   for (const auto& [name, topic] : topics_)
     found_.CheckTopic(name, topic, before_.ends.at(name), after_.ends.at(name), copies_,
                       local_.image().links());

@@ -52,7 +52,7 @@ class Promotion {
   // Copies the settings and the ACLs a last time.
   Future<absl::Status> SyncTheRest(bool promotes_all);
   Future<bool> NameOpenTransactions();
-  void CheckGroup(const std::string& name);
+  void CheckGroup(const std::string& name, bool accepts_repeats);
   void WarnOfDeniedWrites();
   Future<absl::Status> Commit(const v1::PromoteLinkRequest& request);
 

@@ -213,10 +213,8 @@ Future<absl::Status> SourceCheck::AddGroups() {
   for (const auto& [name, group] : groups) {
     if (!group.error.ok())
       problems_[absl::StrCat("group ", SourceText(name), ": ", group.error.message())];
-    if (group.is_share_group)
-      differences_[absl::StrCat("group ", SourceText(name),
-                                " is a share group, whose progress a link does not copy")];
     if (group.offsets.empty()) continue;
+    if (group.is_share_group) differences_[DescribeMissingGroupSettings(name)];
     resources_.emplace(v1::RESOURCE_TYPE_GROUP, name);
     if (response_.groups_size() >= kMaxListedItems) continue;
     v1::LinkedGroup& listed = *response_.add_groups();

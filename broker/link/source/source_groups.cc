@@ -9,6 +9,7 @@
 #include "common/base/bytes/utf8.h"
 #include "common/base/error/coroutine_macros.h"
 #include "common/base/error/error.h"
+#include "common/data/kafka/messages/describe_share_group_offsets.h"
 #include "common/data/kafka/messages/list_groups.h"
 #include "common/data/kafka/messages/offset_fetch.h"
 #include "common/data/metadata/offsets_topic.h"
@@ -21,6 +22,14 @@ constexpr size_t kMaxOffsetBytes = size_t{256} << 20;
 constexpr size_t kGroupsAtOnce = 64;
 
 // `bytes` is the memory that all groups have taken so far.
+absl::Status CountOffsetBytes(size_t text_bytes, size_t& bytes) {
+  bytes += 200 + text_bytes;
+  if (bytes <= kMaxOffsetBytes) return absl::OkStatus();
+  return MakeError(
+      v1::INVALID_CONFIG,
+      "the offsets of the source's groups take more than 256 MiB; select fewer with --groups");
+}
+
 Future<absl::Status> ReadOffsets(SourceCluster& source, std::string coordinator, std::string name,
                                  const GroupQuery& query, SourceGroup& group, size_t& bytes) {
   kafka::OffsetFetchRequest request;
@@ -40,13 +49,38 @@ Future<absl::Status> ReadOffsets(SourceCluster& source, std::string coordinator,
       if (partition.error_code != kafka::ErrorCode::kNone || partition.committed_offset < 0)
         continue;
       std::string metadata = ToValidUtf8(partition.metadata.value_or(""));
-      bytes += 200 + topic.name.size() + metadata.size();
-      if (bytes > kMaxOffsetBytes)
-        co_return MakeError(v1::INVALID_CONFIG,
-                            "the offsets of the source's groups take more than 256 MiB; select "
-                            "fewer with --groups");
+      CO_RETURN_IF_ERROR(CountOffsetBytes(topic.name.size() + metadata.size(), bytes));
       group.offsets[{topic.name, partition.partition_index}] = {partition.committed_offset,
                                                                 std::move(metadata)};
+    }
+  }
+  co_return absl::OkStatus();
+}
+
+Future<absl::Status> ReadStartOffsets(SourceCluster& source, std::string coordinator,
+                                      std::string name, const GroupQuery& query, SourceGroup& group,
+                                      size_t& bytes) {
+  kafka::DescribeShareGroupOffsetsRequest request;
+  request.groups.push_back({std::move(name), std::nullopt});
+  const auto response = co_await source.Call(coordinator, std::move(request), 0, 1);
+  // Kafka 4.0 can have share groups, but lacks this request. That must not stop the other groups.
+  group.error = response.status();
+  if (response.ok() && response->groups.size() != 1)
+    group.error = MakeError(v1::UNKNOWN_SERVER_ERROR, "the source's answer lacks the group");
+  if (!group.error.ok()) co_return absl::OkStatus();
+  const auto& described = response->groups.front();
+  if (described.error_code == kafka::ErrorCode::kGroupIdNotFound) co_return absl::OkStatus();
+  group.error =
+      SourceError(described.error_code, "read the group's offsets", "Describe on the group");
+  for (const auto& topic : described.topics) {
+    if (!query.selects_topic(topic.topic_name)) continue;
+    for (const auto& partition : topic.partitions) {
+      group.error.Update(
+          SourceError(partition.error_code, "read the group's offsets", "Describe on its topics"));
+      if (partition.error_code != kafka::ErrorCode::kNone || partition.start_offset < 0) continue;
+      CO_RETURN_IF_ERROR(CountOffsetBytes(topic.topic_name.size(), bytes));
+      group.offsets[{topic.topic_name, partition.partition_index}] = {partition.start_offset, "",
+                                                                      partition.lag};
     }
   }
   co_return absl::OkStatus();
@@ -88,8 +122,8 @@ Future<absl::StatusOr<std::map<std::string, SourceGroup>>> ReadGroups(SourceClus
       SourceGroup& group = groups[listed.group_id];
       group.has_members = listed.group_state != "Empty" && listed.group_state != "Dead";
       group.is_share_group = listed.protocol_type == "share";
-      if (!group.is_share_group)
-        reads.push_back(ReadOffsets(source, broker.second, listed.group_id, query, group, bytes));
+      const auto read = group.is_share_group ? ReadStartOffsets : ReadOffsets;
+      reads.push_back(read(source, broker.second, listed.group_id, query, group, bytes));
       for (; reads.size() >= kGroupsAtOnce; reads.pop_front())
         CO_RETURN_IF_ERROR(co_await reads.front());
     }

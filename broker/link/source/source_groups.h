@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -19,13 +20,18 @@ struct SourceGroup {
   struct Commit {
     int64_t offset = 0;
     std::string metadata;
+    // For a share group: the number of unfinished records (KIP-1226); negative if it is unknown.
+    int64_t lag = -1;
+    // The number of finished records after the start offset. Only RefineShareGroups() sets it.
+    std::optional<int64_t> finished_after = std::nullopt;
   };
 
   bool has_members = false;
   bool is_share_group = false;
   // If this is an error, `offsets` may be incomplete.
   absl::Status error;
-  // The committed offsets, by the name of the topic and the number of the partition.
+  // The committed offsets, or the start offsets of a share group. The key has the name of the topic
+  // and the number of the partition.
   std::map<std::pair<std::string, int32_t>, Commit> offsets;
 };
 

@@ -4,6 +4,7 @@
 #include <deque>
 
 #include "broker/link/source/source_groups.h"
+#include "broker/link/sync/share_starts.h"
 #include "common/base/error/coroutine_macros.h"
 #include "common/base/types/ids.h"
 #include "common/data/link/name_filter.h"
@@ -45,11 +46,13 @@ struct OffsetRound {
 
   Future<bool> Copy(const std::string& name, const SourceGroup& source, CopiedGroup& copied) const {
     copied.error = source.error;
+    copied.is_share_group = source.is_share_group;
     copied.has_members_at_source = source.has_members;
     for (auto next = source.offsets.begin(); next != source.offsets.end() && copied.error.ok();) {
       v1::CopyOffsetsRequest request;
       request.set_group(name);
       request.set_link_id(ends.link.id());
+      request.set_is_share_group(source.is_share_group);
       auto sent = next;
       for (size_t bytes = 0; next != source.offsets.end() && bytes < kOffsetRequestBytes; ++next)
         bytes +=
@@ -63,8 +66,8 @@ struct OffsetRound {
       for (const v1::CopyOffsetsResponse::Stored& stored : response->offsets()) {
         copied.positions[sent->first] = {
             sent->second.offset,
-            stored.has_offset() ? std::optional(stored.offset()) : std::nullopt,
-            stored.has_moved()};
+            stored.has_offset() ? std::optional(stored.offset()) : std::nullopt, stored.has_moved(),
+            sent->second.finished_after};
         ++sent;
       }
     }
@@ -94,6 +97,7 @@ Future<absl::StatusOr<CopiedGroups>> SyncOffsets(const LinkEnds& ends, const Lin
                          [&](const std::string& topic) { return topics.contains(topic); },
                          requires_stable};
   CO_ASSIGN_OR_RETURN(auto groups, co_await ReadGroups(ends.source, query));
+  CO_RETURN_IF_ERROR(co_await RefineShareGroups(ends.source, topics, groups));
   std::erase_if(groups, [](const auto& entry) {
     return entry.second.offsets.empty() && entry.second.error.ok();
   });

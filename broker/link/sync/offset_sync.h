@@ -23,12 +23,15 @@ struct CopiedGroup {
     std::optional<int64_t> here = std::nullopt;
     // True if a client of this cluster has committed the offset.
     bool has_moved = false;
+    // See SourceGroup::Commit.
+    std::optional<int64_t> finished_after = std::nullopt;
   };
 
   bool HasMoved() const;
 
   // After an error, the other fields may be incomplete.
   absl::Status error;
+  bool is_share_group = false;
   bool has_members_at_source = false;
   bool has_members_here = false;
   // See CopyOffsetsResponse.has_other_topics.

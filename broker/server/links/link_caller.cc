@@ -6,6 +6,7 @@
 #include "common/base/error/coroutine_macros.h"
 #include "common/base/error/error.h"
 #include "common/base/executor/task_host.h"
+#include "common/data/feature/release.h"
 #include "common/data/link/copy_reports.h"
 #include "common/data/metadata/broker.h"
 #include "common/data/metadata/offsets_topic.h"
@@ -66,6 +67,11 @@ Future<link::CopyReports> LinkCaller::DescribeCopies(uint64_t link) {
 
 Future<absl::StatusOr<v1::CopyOffsetsResponse>> LinkCaller::CopyOffsets(
     v1::CopyOffsetsRequest request) {
+  // An older coordinator would take the offsets for those of a consumer group.
+  if (request.is_share_group() && image().feature_level() < kShareLevel)
+    co_return MakeError(v1::UNSUPPORTED_VERSION,
+                        "the feature level of this cluster is too low for share groups. Upgrade "
+                        "all nodes, and run 'conclave cluster upgrade'");
   absl::StatusOr<std::string> coordinator =
       peers_.CoordinatorOf(kConsumerOffsetsTopic, request.group());
   // The first request for a group makes a broker create the topic for offsets.

@@ -123,6 +123,12 @@ void ShareHost::EverySecond(int64_t max_unfinished) {
 
 void ShareHost::Inspect(share::ClaimId claim, v1::SharePartitionDescription& description) const {
   if (!state_ || state_->claim() != claim) return;
+  // A link skips to the end of the log if a stopped group has no lag. While this state may know an
+  // old end, the coordinator therefore counts from the stored progress instead.
+  const auto leader = context_.Leader(id_);
+  if (!leader.ok() || !(*leader)->leader()->IsHighWatermarkCurrent() ||
+      (is_scheduled_ && members_.size() == 0))
+    return;
   const share::SharePartition::Counts counts = state_->counts();
   description.set_start_offset(state_->start_offset().value());
   description.set_leader_epoch(epoch_.value());

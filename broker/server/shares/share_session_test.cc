@@ -32,6 +32,20 @@ TEST_F(ShareSessionTest, PartitionsTakeTurns) {
   EXPECT_EQ(member.TakeDeliveries(), "0-0x1 0-0x1 1-1x1 1-1x1 ");
 }
 
+TEST_F(ShareSessionTest, AnAcknowledgedPartitionDoesNotTakeTheCreditOfTheSameRequest) {
+  Append(0, 10);
+  Append(1, 10);
+  Member& member = Join("m", "added {} added { partition: 1 } credit: 1");
+  for (int i = 0; i < 5; ++i) {
+    const v1::ShareDelivery last = *member.received.deliveries().rbegin();
+    Send(member, absl::StrCat("credit: 1 acknowledgements { partition: ", last.partition(),
+                              " ranges { type: ACKNOWLEDGE_TYPE_ACCEPT records { first_offset: ",
+                              last.acquired(0).first_offset(),
+                              " last_offset: ", last.acquired(0).last_offset(), " } } }"));
+  }
+  EXPECT_EQ(member.TakeDeliveries(), "0-0x1 0-0x1 1-1x1 1-1x1 2-2x1 2-2x1 ");
+}
+
 TEST_F(ShareSessionTest, APartitionThatMustReadGetsItsTurn) {
   Append(0, 100);
   Append(1, 1);

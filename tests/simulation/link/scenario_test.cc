@@ -17,12 +17,13 @@
 #include "common/network/rpc/link_methods.h"
 #include "conclave/v1/link.pb.h"
 #include "glog/logging.h"
-#include "gtest/gtest.h"
+#include "gmock/gmock.h"
 #include "tests/simulation/link/applications.h"
 #include "tests/simulation/link/link_operator.h"
 #include "tests/simulation/link/record_checks.h"
 #include "tests/simulation/link/site.h"
 #include "tests/simulation/link/site_history.h"
+#include "tests/simulation/link/stopping_worker.h"
 #include "tests/simulation/link/two_sites.h"
 
 namespace conclave::link_sim {
@@ -92,6 +93,8 @@ class LinkScenario : public testing::TestWithParam<int> {
   Site& source_ = link_.source();
   Site& copy_ = link_.copy();
   std::deque<Applications> applications_;
+  StoppingWorker worker_at_source_{source_};
+  StoppingWorker worker_at_copy_{copy_};
 };
 
 TEST_P(LinkScenario, BeginsAtTheLogStartOfTheSourceAndFollowsIt) {
@@ -118,6 +121,21 @@ TEST_P(LinkScenario, RefusesProducersUntilThePromotion) {
   link_.Promote(/*force=*/false);
   EXPECT_LT(copy_.now() - begin, Duration::Seconds(5));
   StartClients(copy_).AwaitProgress();
+}
+
+TEST_P(LinkScenario, AShareGroupNeitherSkipsNorRepeatsJobs) {
+  using testing::ElementsAre;
+  BeginCopy();
+  client::ShareOptions options{.group = "jobs", .topics = {place_.topic}};
+  EXPECT_THAT(worker_at_source_.Work(options, 3, /*unfinished=*/1), ElementsAre(0, 2, 3));
+  EXPECT_THAT(
+      copy_.Repeat(link_methods::kPromoteLink, ForLink<v1::PromoteLinkRequest>()).obstacles(),
+      testing::Contains(testing::HasSubstr("may repeat finished records of t-0 (up to 2)")));
+  EXPECT_THAT(worker_at_source_.Work(options, 1), ElementsAre(1));
+  link_.Promote(/*force=*/false);
+  // Without copied progress, this worker would start at the end, as Kafka's clients do.
+  options.starts_at_earliest = false;
+  EXPECT_THAT(worker_at_copy_.Work(options, 2), ElementsAre(4, 5));
 }
 
 TEST_P(LinkScenario, ReportsWritesToTheSourceAfterThePromotion) {
@@ -247,6 +265,7 @@ TEST_P(LinkScenario, SurvivesASourceWhoseAnswersAreMutated) {
   BeginCopy();
   link_.invariants().ExpectLies();
   StartClients(source_);
+  worker_at_source_.Work({.group = "jobs", .topics = {place_.topic}}, 1);
   FilterAnswers([this](Buffer frame) {
     return copy_.random().Chance(0.15) ? Mutate(frame, copy_.random()) : frame;
   });

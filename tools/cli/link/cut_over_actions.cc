@@ -82,6 +82,7 @@ absl::StatusOr<int> PromoteLink(const LinkContext& context) {
   for (const std::string& topic : context.options.topics) request.add_topics(topic);
   for (const std::string& group : context.options.groups) request.add_ignored_groups(group);
   request.set_force(context.options.forces);
+  request.set_accepts_repeats(context.options.accepts_repeats);
   if (request.force()) {
     ASSIGN_OR_RETURN(const bool is_confirmed, ConfirmForce(context, request));
     if (!is_confirmed) return kRefused;

@@ -31,6 +31,7 @@ struct LinkOptions {
   bool watches = false;
   bool waits = false;
   bool forces = false;
+  bool accepts_repeats = false;
   bool yes = false;
 };
 

@@ -144,6 +144,8 @@ void AddCutOverCommands(LinkCommandGroup& commands, LinkOptions& options) {
       ->ValueName("GROUP")
       ->OneValuePerUse()
       ->Check(GroupName());
+  promote.AddFlag("--accept-repeats", options.accepts_repeats,
+                  "Promote even if share groups get finished records again");
   promote.AddFlag("--force", options.forces,
                   "Do not ask the source, because it is lost. The copy may lack its last records");
   AddYesOption(promote, options);

@@ -6,13 +6,13 @@ import functools
 import install
 from table import SKIPPED
 
-from . import applications, faults, logins, readers
+from . import applications, faults, logins, queues, readers
 
 # The cleaner must compact soon, and a new group must not wait for further members.
 _KAFKA_SETTINGS = {"log.cleaner.backoff.ms": 200, "group.initial.rebalance.delay.ms": 0}
 # Each entry has the system of a source, its brokers, further settings, and the tests that use it.
 _SOURCES = [
-    ("kafka", 1, {}, {**readers.TESTS, **applications.TESTS}),
+    ("kafka", 1, {}, {**readers.TESTS, **applications.TESTS, **queues.TESTS}),
     ("secured-kafka", 1, {"connections.max.reauth.ms": logins.SESSION_MS}, logins.TESTS),
     ("kafka", 3, {}, {f"faults-kafka-{install.KAFKA}": faults.killed_leaders}),
     ("old-kafka", 3, {}, {f"faults-kafka-{install.OLD_KAFKA}": faults.killed_leaders}),

@@ -1,0 +1,35 @@
+#ifndef CONCLAVE_BROKER_GROUP_COPY_RULES_H_
+#define CONCLAVE_BROKER_GROUP_COPY_RULES_H_
+
+#include <cstdint>
+
+#include "broker/group/records.h"
+#include "broker/group/topic_view.h"
+#include "broker/group/types.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/partition.h"
+#include "conclave/v1/group.pb.h"
+
+// These rules for the offsets from a link apply to consumer groups and to share groups.
+namespace conclave::group {
+
+// Returns true if `asked` has a valid offset in a partition that the link still copies.
+inline bool MayCopyOffset(const TopicView& topics, uint64_t link,
+                          const v1::CopyOffsetsRequest::Offset& asked) {
+  const TopicId id = PartitionIdIn(asked).topic;
+  const TopicView::Named* topic = topics.Find(id);
+  return asked.has_offset() && asked.offset() >= 0 && asked.offset() <= kMaxCommittedOffset &&
+         topic != nullptr && asked.partition() >= 0 && asked.partition() < topic->partitions &&
+         link != 0 && topics.links().CopyingLinkOf(id) == link;
+}
+
+// Returns true if the link may not replace a stored offset. That includes promoted topics.
+inline bool IsOwnOffset(const TopicView& topics, uint64_t link, TopicId topic,
+                        uint64_t moved_from_link) {
+  return moved_from_link == link ||
+         (!topics.IsDeleted(topic) && topics.links().CopyingLinkOf(topic) != link);
+}
+
+}  // namespace conclave::group
+
+#endif  // CONCLAVE_BROKER_GROUP_COPY_RULES_H_
