@@ -86,6 +86,13 @@ class QueuesTest(unittest.TestCase):
 
     # --- The command
 
+    def test_health_warns_of_the_first_discarded_job(self):
+        self.must("topic", "create", self.name)
+        self.must("produce", self.name, stdin="bad\n")
+        self.consume("--count", 1, "--exec", "exit 65")
+        wait_until(lambda: f"{self.name} has discarded records" in self.cluster.cli("cluster", "health", "--output", "json").stdout,
+                   "health warns")
+
     def test_printing_and_administration(self):
         self.create("abcde")
         self.assertEqual(self.consume("--count", 2, "--prefetch", 10).stdout, "a\nb\n")

@@ -1,18 +1,22 @@
 #include <gtest/gtest.h>
 
+#include <atomic>
 #include <cstdio>
 #include <future>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 
 #include "client/group/group_consumer.h"
+#include "client/share/share_consumer.h"
 #include "tests/threads/cluster_test.h"
 
 namespace conclave {
 namespace {
 
-// Reads what kafka_load.py commits, as a member of a group of Conclave's own protocol.
+// Reads what kafka_load.py commits, as a member of a group of Conclave's own protocol. A worker of
+// a share group reads the input.
 class AllFeaturesTest : public ClusterTest {
  protected:
   static constexpr int kPartitions = 4;
@@ -38,7 +42,25 @@ class AllFeaturesTest : public ClusterTest {
       member_ = std::make_unique<client::GroupConsumer>(options, *admin_transport_, admin_executor_,
                                                         Random(12));
       member_->Subscribe({"output"});
+      StartWorker(options.consumer.bootstrap);
     });
+  }
+
+  void StartWorker(const std::vector<std::string>& bootstrap) {
+    const auto work = [this](const client::Job& job) {
+      if (jobs_.insert(ToString(job)).second) ++distinct_jobs_;
+      // After a failed acknowledgement, the job only comes again.
+      worker_->Acknowledge(job.id, client::JobOutcome::Accept(), [](absl::Status) {});
+    };
+    worker_ = std::make_unique<client::ShareConsumer>(
+        client::ShareOptions{.bootstrap = bootstrap,
+                             .group = "workers",
+                             .topics = {"input"},
+                             .concurrency = 2,
+                             .timeout = Duration::Seconds(600)},
+        client::ShareConsumer::Callbacks{work,
+                                         [](const absl::Status& why) { ADD_FAILURE() << why; }},
+        *admin_transport_, admin_executor_, Random(13));
   }
 
   // Reads until the condition holds. Each partition must have consecutive numbers.
@@ -78,6 +100,9 @@ class AllFeaturesTest : public ClusterTest {
   std::unique_ptr<client::GroupConsumer> member_;
   std::map<int, int> counts_;
   int ended_partitions_ = 0;
+  std::unique_ptr<client::ShareConsumer> worker_;
+  std::set<std::string> jobs_;
+  std::atomic<int> distinct_jobs_ = 0;
 };
 
 TEST_F(AllFeaturesTest, KafkaClientsCopyExactlyOnceWhileTheBalancerReplacesABroker) {
@@ -104,6 +129,7 @@ TEST_F(AllFeaturesTest, KafkaClientsCopyExactlyOnceWhileTheBalancerReplacesABrok
   ReadUntil([this] { return ended_partitions_ == kPartitions; });
   for (int partition = 1; partition < kPartitions; ++partition)
     EXPECT_EQ(counts_[partition], counts_[0]);
+  ReadUntil([this] { return distinct_jobs_ == kPartitions * (counts_[0] + 1); });
 }
 
 }  // namespace

@@ -143,20 +143,24 @@ void Obstacles::CheckGroup(const std::string& name, const CopiedGroups& before,
 void Obstacles::CheckFinishedRecords(const std::string& name, const CopiedGroup& group,
                                      bool accepts_repeats) {
   if (group.has_members_at_source) return;
+  bool must_wait = false;
   for (const auto& [key, position] : group.positions) {
     if (position.finished_after == 0) continue;
-    const std::string text =
-        absl::StrCat("share group ", SourceText(name), " may repeat finished records of ",
-                     key.first, "-", key.second, " (",
-                     position.finished_after ? absl::StrCat("up to ", *position.finished_after)
-                                             : "the source does not report their number",
-                     "), because a link copies only its start offset");
-    if (!accepts_repeats && !position.has_moved)
-      return obstacles.push_back(text +
-                                 ". Stop the producers, and let the workers finish all records at "
-                                 "the source; or promote with --accept-repeats");
-    warnings.push_back(text);
+    const bool is_obstacle = !accepts_repeats && !position.has_moved;
+    must_wait |= is_obstacle;
+    (is_obstacle ? obstacles : warnings)
+        .push_back(
+            absl::StrCat("share group ", SourceText(name), " may repeat finished records of ",
+                         key.first, "-", key.second, " (",
+                         position.finished_after ? absl::StrCat("up to ", *position.finished_after)
+                                                 : "the source does not report their number",
+                         ")"));
   }
+  if (must_wait)
+    obstacles.push_back(
+        absl::StrCat("a link copies only the start offsets of share group ", SourceText(name),
+                     ". Stop the producers, and let the workers finish all records at the source; "
+                     "or run 'conclave link promote --accept-repeats'"));
 }
 
 std::vector<std::string> Obstacles::Shortened(std::vector<std::string> texts) {

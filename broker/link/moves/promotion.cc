@@ -34,7 +34,8 @@ Future<absl::StatusOr<v1::PromoteLinkResponse>> Promotion::Promote(v1::PromoteLi
   if (!is_done && request.force()) {
     copies_ = co_await local_.DescribeCopies(link_.id());
     found_.warnings.push_back(
-        "groups may read records again, and the last transactions may be incomplete");
+        "groups may read records again, share groups from their oldest unfinished record on, and "
+        "the last transactions may be incomplete");
     for (const auto& [name, topic] : topics_)
       found_.warnings.push_back(DescribePossibleLoss(name, topic, copies_));
   } else if (!is_done) {

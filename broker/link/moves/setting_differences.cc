@@ -48,9 +48,11 @@ std::vector<std::string> DifferencesOfTopic(const MetadataImage& image, const st
   if (replicas != replicas_here)
     texts.push_back(absl::StrCat("the replication factor is ", replicas, " at the source, and ",
                                  replicas_here, " here"));
+  const Topic* copy = image.FindTopic(name);
   ConfigMap here;
   for (const EffectiveSetting& each :
-       DescribeTopicConfig({}, replicas_here, false, image.DefaultsOfTopic(name))) {
+       DescribeTopicConfig(copy == nullptr ? ConfigMap() : copy->own_configs, replicas_here, false,
+                           image.DefaultsOfTopic(name))) {
     const std::string& key = each.definition->key;
     // Conclave syncs before it acknowledges, so Kafka's time between syncs does not matter.
     if (!IsFollowedSetting(key) && key != "flush.ms") here[key] = each.value;

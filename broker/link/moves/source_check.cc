@@ -214,7 +214,8 @@ Future<absl::Status> SourceCheck::AddGroups() {
     if (!group.error.ok())
       problems_[absl::StrCat("group ", SourceText(name), ": ", group.error.message())];
     if (group.offsets.empty()) continue;
-    if (group.is_share_group) differences_[DescribeMissingGroupSettings(name)];
+    if (group.is_share_group && image_.ConfigsOfGroup(name).empty())
+      differences_[DescribeMissingGroupSettings(name)];
     resources_.emplace(v1::RESOURCE_TYPE_GROUP, name);
     if (response_.groups_size() >= kMaxListedItems) continue;
     v1::LinkedGroup& listed = *response_.add_groups();

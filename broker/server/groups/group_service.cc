@@ -346,6 +346,8 @@ void GroupService::AddCall(MethodTable& table, const Method<Request, Response>& 
             bytes += (*host)->GrowthByConversion(request);
           if (absl::Status room = AdmitGrowth(bytes, context); !room.ok()) return respond(room);
         }
+        if constexpr (std::is_same_v<Request, v1::StoreShareProgressRequest>)
+          share_monitor_.BeforeStore(request);
         const group::RequestId id = NewRequest(HandlerFor<Response>(request.group(), answer));
         ((*(*host)->template Coordinator<Part>()).*call)(id, request, (*host)->Now());
       });

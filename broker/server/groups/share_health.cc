@@ -74,8 +74,16 @@ bool ShareHealth::Total::HasGrownRecently(MonotonicTime now) const {
   return grown_at && now < *grown_at + kLossWarningTime;
 }
 
+void ShareHealth::Watch(const std::string& group, const PartitionId& id,
+                        const share::Totals& totals) {
+  losses_.try_emplace({group, id}, Losses{{totals.deleted}, {totals.discarded}, /*is_new=*/true});
+}
+
 void ShareHealth::Update(const std::vector<ShareStatus>& statuses, MonotonicTime now) {
-  const auto earlier = std::exchange(losses_, {});
+  auto earlier = std::exchange(losses_, {});
+  for (auto& [key, losses] : earlier) {
+    if (std::exchange(losses.is_new, false)) losses_[key] = losses;
+  }
   FindingsByGroup failing;
   FindingsByGroup losing;
   FindingsByGroup discarding;

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "broker/server/groups/share_status.h"
+#include "broker/share/progress.h"
 #include "common/base/types/time.h"
 #include "common/data/metadata/partition.h"
 #include "conclave/v1/health.pb.h"
@@ -17,9 +18,12 @@ namespace conclave::broker {
 
 // Finds the problems of share groups in repeated surveys: dead letters that cannot be written, and
 // unfinished records that were deleted or discarded within the last hour. It remembers
-// only the partitions of the last survey. Not thread-safe.
+// only the partitions of the last survey, and the newly watched ones. Not thread-safe.
 class ShareHealth {
  public:
+  // Notes the totals of a partition that no survey has seen yet. Otherwise the losses before its
+  // first survey would count as old ones.
+  void Watch(const std::string& group, const PartitionId& id, const share::Totals& totals);
   // `statuses` must contain all partitions of all share groups that this shard coordinates.
   void Update(const std::vector<ShareStatus>& statuses, MonotonicTime now);
 
@@ -38,6 +42,8 @@ class ShareHealth {
   struct Losses {
     Total deleted;
     Total discarded;
+    // The survey that was running at the call of Watch() may lack the partition.
+    bool is_new = false;
   };
 
   std::map<std::pair<std::string, PartitionId>, Losses> losses_;

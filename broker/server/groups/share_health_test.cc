@@ -36,6 +36,17 @@ TEST(ShareHealthTest, WarnsOfNewlyDiscardedRecords) {
   EXPECT_EQ(health.findings()[0].problem(), v1::HEALTH_PROBLEM_SHARE_RECORDS_DISCARDED);
 }
 
+TEST(ShareHealthTest, WarnsOfLossesBeforeTheFirstSurveyOfAPartition) {
+  ShareHealth health;
+  ShareStatus status{"g", {}, 1, 1};
+  status.partition.mutable_totals()->set_deleted(1);
+  status.partition.mutable_totals()->set_discarded(1);
+  health.Watch("g", PartitionIdIn(status.partition), {});
+  health.Update({}, MonotonicTime());
+  health.Update({status}, MonotonicTime());
+  EXPECT_EQ(health.findings().size(), 2u);
+}
+
 TEST(ShareHealthTest, ReportsFailingDeadLettersOfAFewGroups) {
   std::vector<ShareStatus> statuses(20);
   for (size_t i = 0; i < statuses.size(); ++i) {

@@ -60,6 +60,16 @@ void ShareMonitor::Start() {
   if (!std::exchange(is_started_, true)) ScheduleHealthCheck();
 }
 
+void ShareMonitor::BeforeStore(const v1::StoreShareProgressRequest& request) {
+  for (const auto& update : request.updates()) {
+    const v1::ShareTotals& totals = update.progress().totals();
+    if (totals.deleted() == 0 && totals.discarded() == 0) continue;
+    const PartitionId id = PartitionIdIn(update);
+    if (const share::Progress* stored = find_(request.group(), id))
+      health_.Watch(request.group(), id, stored->totals);
+  }
+}
+
 void ShareMonitor::ScheduleHealthCheck() {
   peers_.executor().PostAfter(kShareHealthInterval, [this] {
     SurveyAll(/*max_ages=*/0, [this](const std::vector<ShareStatus>& statuses) {

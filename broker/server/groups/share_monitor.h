@@ -36,6 +36,8 @@ class ShareMonitor {
 
   // Starts to update findings() every ten seconds. Further calls do nothing.
   void Start();
+  // Call this before the coordinator gets the request, so that findings() misses no loss in it.
+  void BeforeStore(const v1::StoreShareProgressRequest& request);
   const std::vector<v1::HealthFinding>& findings() const { return health_.findings(); }
 
  private:

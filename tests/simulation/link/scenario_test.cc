@@ -4,6 +4,7 @@
 #include <deque>
 #include <iostream>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -126,6 +127,11 @@ TEST_P(LinkScenario, RefusesProducersUntilThePromotion) {
 TEST_P(LinkScenario, AShareGroupNeitherSkipsNorRepeatsJobs) {
   using testing::ElementsAre;
   BeginCopy();
+  // The source also has markers and aborted records, which the copy lacks.
+  std::multiset<int64_t> waiting;
+  for (const auto& [offset, record] : source_.history().LogOf(place_).committed.records()) {
+    if (record.counts && offset >= Offset(4)) waiting.insert(offset.value());
+  }
   client::ShareOptions options{.group = "jobs", .topics = {place_.topic}};
   EXPECT_THAT(worker_at_source_.Work(options, 3, /*unfinished=*/1), ElementsAre(0, 2, 3));
   EXPECT_THAT(
@@ -135,7 +141,7 @@ TEST_P(LinkScenario, AShareGroupNeitherSkipsNorRepeatsJobs) {
   link_.Promote(/*force=*/false);
   // Without copied progress, this worker would start at the end, as Kafka's clients do.
   options.starts_at_earliest = false;
-  EXPECT_THAT(worker_at_copy_.Work(options, 2), ElementsAre(4, 5));
+  EXPECT_EQ(worker_at_copy_.Work(options, waiting.size()), waiting);
 }
 
 TEST_P(LinkScenario, ReportsWritesToTheSourceAfterThePromotion) {
