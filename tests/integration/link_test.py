@@ -97,7 +97,8 @@ class PlainLinkTest(LinkCase):
         self.link("retries", "--partitions", 1)
         self.old.must("config", "set", "--group", "retriers", "share.retry.backoff.ms=1m")
         self.old.must(*work, 20, "--exec", "grep -qv record-17")
-        self.refused(self.new, "(up to 2)", "link", "promote", "retries", "--timeout", 3, code=3)
+        wait_until(lambda: "(up to 2)" in self.refused(self.new, "", "link", "promote", "retries", "--timeout", 1, code=3),
+                   "the promotion waits for the share group")
         self.refused(self.new, "(up to 2)", "link", "promote", "retries", "--accept-repeats", code=0)
         self.assertCountEqual(self.new.must(*work, 3).split(), ["record-17", "record-18", "record-19"])
 

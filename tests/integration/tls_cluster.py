@@ -64,7 +64,8 @@ class TlsCluster:
     def audited(self, node):
         """Returns the events in the node's audit log."""
         with open(os.path.join(node.dir, "audit/audit.jsonl"), encoding="utf-8") as file:
-            return [json.loads(line) for line in file if line.endswith("\n")]
+            # The node may be writing the last line. A loop over the file could get it in two parts.
+            return [json.loads(line) for line in file.read().split("\n")[:-1]]
 
     def context(self, as_admin=False):
         """Returns the TLS settings of the administrator, or of a client without a certificate."""
