@@ -70,12 +70,19 @@ class Topic:
                 self.episode.has_failed = True
                 self.groups.remove(group)
 
+    def stop_producers(self):
+        """Stops all producers except the ticker. They may leave a transaction open."""
+        self.episode.stop([it for it in self._applications() if "output" in it.options and it is not self._ticker])
+
+    def _applications(self):
+        return [it for it in self.episode.applications if it.topic is self]
+
     def finish(self):
-        """Stops the producers, lets the groups catch up, stops them, and returns all records."""
-        applications = [it for it in self.episode.applications if it.topic is self]
-        self.episode.stop([it for it in applications if "output" in it.options and it is not self._ticker])
+        """Stops the producers, lets the groups catch up, stops them, and returns all records. An open
+        transaction would hide later records, so a topic with transactions needs a reader that waits for it."""
+        self.stop_producers()
         self.await_groups()
-        self.episode.stop(applications)
+        self.episode.stop(self._applications())
         return self.read_all()
 
     def read_all(self, cluster=None):

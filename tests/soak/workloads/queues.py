@@ -45,7 +45,9 @@ def _work_and_check(episode, group, dead):
     soak.progress.until(lambda: attempts, f"{group} gets its first job")
     for _ in range(3):
         episode.work(10)
-        starts = _await_workers(topic, group)
+        _await_workers(topic, group)
+    topic.stop_producers()
+    starts = _await_workers(topic, group)
     records = topic.finish()
     topic.ledger.check(records)
     letters = list(_read_letters(soak, dead))
