@@ -216,25 +216,36 @@ TEST_P(TransportTest, NobodyListeningIsUnavailable) {
   EXPECT_NE(response.status().message().find(endpoint), std::string::npos) << response.status();
 }
 
-TEST_P(TransportTest, TheDeadlineIsKeptAndSeenByTheServer) {
+TEST_P(TransportTest, ACallWithoutAnAnswerEndsAtItsDeadline) {
   std::vector<Responder<v1::DeleteTopicsResponse>> parked;
-  MonotonicTime seen;
   MethodTable table{std::make_shared<AllowAllGate>()};
   table.Unary(admin_methods::kDeleteTopics, server_executor_,
-              [&](v1::DeleteTopicsRequest, RequestContext context,
-                  Responder<v1::DeleteTopicsResponse> respond) {
-                seen = context.deadline;
-                parked.push_back(std::move(respond));
-              });
+              [&](auto, auto, auto respond) { parked.push_back(std::move(respond)); });
   Listen(std::move(table));
   const MonotonicTime deadline = clock_.Now() + Duration::Milliseconds(200);
   const auto response = CallDelete(server_->endpoint(), {}, {.deadline = deadline});
   EXPECT_EQ(ErrorCodeOf(response.status()), v1::REQUEST_TIMED_OUT);
   EXPECT_GE(clock_.Now(), deadline - Duration::Milliseconds(5));
   server_executor_.Stop();
-  EXPECT_GT(seen, deadline - Duration::Milliseconds(100));
-  EXPECT_LT(seen, deadline + Duration::Milliseconds(100));
-  parked.clear();
+}
+
+TEST_P(TransportTest, TheServerSeesTheDeadline) {
+  MonotonicTime seen;
+  MethodTable table{std::make_shared<AllowAllGate>()};
+  table.Unary(admin_methods::kDeleteTopics, server_executor_,
+              [&](auto, RequestContext context, auto respond) {
+                seen = context.deadline;
+                respond(v1::DeleteTopicsResponse());
+              });
+  Listen(std::move(table));
+  const MonotonicTime begin = clock_.Now();
+  const MonotonicTime deadline = begin + Duration::Seconds(60);
+  EXPECT_EQ(CallDelete(server_->endpoint(), {}, {.deadline = deadline}).status(), absl::OkStatus());
+  server_executor_.Stop();
+  // gRPC sends the remaining time, rounded up to 100 ms. A slow call therefore moves the deadline.
+  const Duration tolerance = clock_.Now() - begin + Duration::Milliseconds(110);
+  EXPECT_GT(seen, deadline - tolerance);
+  EXPECT_LT(seen, deadline + tolerance);
 }
 
 TEST_P(TransportTest, AStreamKeepsOrderAndEndsWithTheServersStatusAfterAllMessages) {
