@@ -86,6 +86,17 @@ TEST_F(CopiedProgressTest, LeavesRoomForTheGroupsOfThisCluster) {
   EXPECT_EQ(Reset(0), v1::NONE);
 }
 
+TEST_F(CopiedProgressTest, ANewCoordinatorAtTheLimitOfPartitionsUpdatesOnlyExistingCopies) {
+  EXPECT_EQ(Copy(3, 0), 3);
+  FailOver();
+  coordinator->SetConfig({.max_share_partitions = 2});
+  EXPECT_EQ(Copy(5, 3), 5);
+  group_ = "other";
+  Copy(3, 0);
+  EXPECT_EQ(code(), v1::POLICY_VIOLATION);
+  EXPECT_EQ(Reset(0), v1::NONE);
+}
+
 TEST_F(CopiedProgressTest, LeavesAConsumerGroupWithTheSameNameAlone) {
   Commit("g", "", -1, P("t", 0), 1);
   Copy(3, 0);
