@@ -18,7 +18,7 @@ namespace conclave::client_testing {
 // A share group that always has records, and confirms every acknowledgement. Use it on the executor
 // of the fake brokers.
 struct FakeQueue {
-  // Each session delivers the offsets from 1 on, of its first partition.
+  // A session delivers records only from its first partition. Their offsets start at 1.
   struct Session : MessageHandler<v1::ShareSessionRequest> {
     void OnMessage(v1::ShareSessionRequest request) override;
     void OnHalfClose() override { stream->Finish(absl::OkStatus()); }

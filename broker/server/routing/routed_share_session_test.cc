@@ -88,7 +88,7 @@ class RoutedShareSessionTest : public testing::Test {
     item.set_partition(partition);
   }
 
-  // Runs the action, and all that follows from it.
+  // Runs the action on the executor, and then lets one second of virtual time pass.
   void Do(auto action) {
     executor_.Post(action);
     scheduler_.RunFor(Duration::Seconds(1));
