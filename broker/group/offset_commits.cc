@@ -103,8 +103,8 @@ void OffsetCommits::StoreOffsets(RequestId request, const v1::CommitOffsetsReque
     }
     result.set_topic(topic);
     result.set_topic_id(partition.topic.ToBytes());
-    StoredOffset stored{Offset(offset.offset()), LeaderEpoch(offset.leader_epoch()),
-                        offset.metadata(), topic, now.wall};
+    StoredOffset stored{Offset(offset.offset()), LeaderEpochOf(offset), offset.metadata(), topic,
+                        now.wall};
     stored.restore_epoch = EpochOfLastTruncation(runtime_.topics(), partition);
     stored.moved_from_link = runtime_.topics().links().CopyingLinkOf(partition.topic);
     const Group* group = runtime_.speculative().Find(commit.group());

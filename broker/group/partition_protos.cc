@@ -54,6 +54,10 @@ PartitionSet PartitionsFromProto(const TopicView& topics, const v1::OwnedPartiti
   return partitions;
 }
 
+LeaderEpoch LeaderEpochOf(const v1::OffsetCommit& commit) {
+  return LeaderEpoch(commit.has_leader_epoch() ? commit.leader_epoch() : -1);
+}
+
 v1::CommittedOffset OffsetToProto(const TopicView& topics, const PartitionId& partition,
                                   const StoredOffset* offset) {
   v1::CommittedOffset out;
@@ -65,7 +69,11 @@ v1::CommittedOffset OffsetToProto(const TopicView& topics, const PartitionId& pa
   if (offset == nullptr) return out;
   if (named == nullptr) out.set_topic(offset->topic);
   out.set_offset(offset->offset.value());
-  out.set_leader_epoch(offset->leader_epoch.value());
+  if (offset->leader_epoch) {
+    out.set_leader_epoch(offset->leader_epoch->value());
+  } else {
+    out.clear_leader_epoch();
+  }
   out.set_metadata(offset->metadata);
   return out;
 }

@@ -23,6 +23,9 @@ v1::OwnedPartitions PartitionsToProto(const TopicView& topics, const PartitionSe
 // Skips topics that are unknown and have no id, because no member can own their partitions.
 PartitionSet PartitionsFromProto(const TopicView& topics, const v1::OwnedPartitions& owned);
 
+// Returns -1 if the commit has no leader epoch.
+LeaderEpoch LeaderEpochOf(const v1::OffsetCommit& commit);
+
 // `offset` is null if the group has no offset for the partition.
 v1::CommittedOffset OffsetToProto(const TopicView& topics, const PartitionId& partition,
                                   const StoredOffset* offset);

@@ -48,7 +48,7 @@ std::string PendingKeyBytes(const std::string& group, const PendingKey& pending)
 
 void StoreOffset(const StoredOffset& offset, v1::GroupOffsetValue& out) {
   out.set_offset(offset.offset.value());
-  out.set_leader_epoch(offset.leader_epoch.value());
+  if (offset.leader_epoch) out.set_leader_epoch(offset.leader_epoch->value());
   out.set_metadata(offset.metadata);
   out.set_topic(offset.topic);
   out.set_restore_epoch(offset.restore_epoch.value());
@@ -58,8 +58,9 @@ void StoreOffset(const StoredOffset& offset, v1::GroupOffsetValue& out) {
 }
 
 StoredOffset RestoreOffset(const v1::GroupOffsetValue& in) {
-  StoredOffset offset{Offset(in.offset()), LeaderEpoch(in.leader_epoch()), in.metadata(),
-                      in.topic(), WallTime::FromUnixMillis(in.committed_unix_ms())};
+  StoredOffset offset{Offset(in.offset()), std::nullopt, in.metadata(), in.topic(),
+                      WallTime::FromUnixMillis(in.committed_unix_ms())};
+  if (in.has_leader_epoch()) offset.leader_epoch = LeaderEpoch(in.leader_epoch());
   offset.restore_epoch = LeaderEpoch(in.restore_epoch());
   offset.moved_from_link = in.moved_from_link();
   if (in.has_unread_since_unix_ms())

@@ -67,8 +67,8 @@ struct StoredOffset {
   // The offset of the next record to read.
   Offset offset;
   // The leader epoch for which the consumer confirmed this offset; -1 if unknown. It is used to
-  // detect a truncated log.
-  LeaderEpoch leader_epoch{-1};
+  // detect a truncated log. nullopt: a version up to 0.4.0 has stored either epoch 0 or no epoch.
+  std::optional<LeaderEpoch> leader_epoch = LeaderEpoch(-1);
   std::string metadata;
   // The name of the topic when the offset was committed, for operators.
   std::string topic;

@@ -124,8 +124,8 @@ class FollowerReplica {
     std::optional<LeaderEpoch> epoch_before = {};
   };
   // Deletes all records and starts the log at the leader's first batch. If the follower has asked
-  // for a full copy, changes nothing and returns Replace. Returns Stopped if this would delete
-  // committed records although the follower has missed no tombstones.
+  // for a full copy, changes nothing and returns Replace. If the leader lacks records that are
+  // committed here, only truncates the log, which sets them aside; the next session resets it.
   Next OnBeginAt(FetchSession session, LeaderEpoch leader_epoch, const BeginAt& begin,
                  const v1::RememberedProducers& producers);
   Next OnRefused(FetchSession session, LeaderEpoch leader_epoch, const absl::Status& why);

@@ -79,6 +79,8 @@ class ControllerSession : private SessionStream::Handler {
   MonotonicTime answered_heartbeat_sent_at() const { return answered_sent_at_; }
   // Returns the controller to which the broker is connected, or tries to connect.
   const std::string& endpoint() const { return endpoint_; }
+  // Returns why the broker has no session; empty if the active controller answers.
+  const std::string& problem() const { return problem_; }
 
  private:
   void Register();
@@ -114,6 +116,7 @@ class ControllerSession : private SessionStream::Handler {
   std::set<std::string> foreign_endpoints_;
   // The last failure that was logged, so that a repeated one is logged only once.
   std::string logged_failure_;
+  std::string problem_;
 
   bool ready_ = false;
   bool wants_shutdown_ = false;

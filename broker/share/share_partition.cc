@@ -70,8 +70,8 @@ void SharePartition::SetReadable(LogPosition start, Offset end) {
 
 void SharePartition::LogTruncated(LogPosition position) {
   readable_.end = std::min(readable_.end, position.offset);
-  if (position.offset >= end_.offset) return;
-  records_.Erase({position.offset, end_.offset});
+  if (position.offset > end_.offset || position == end_) return;
+  if (position.offset < end_.offset) records_.Erase({position.offset, end_.offset});
   end_ = position;
   updates_.RequestUpdate();
 }

@@ -56,7 +56,8 @@ class SharePartition {
   // stable offset under read_committed. Earlier records count as deleted, unless their holder still
   // acknowledges them.
   void SetReadable(LogPosition start, Offset end);
-  // Forgets all records from `position` on, because other records will get their offsets.
+  // Forgets all records from `position` on, because other records will get their offsets. If the
+  // progress ends exactly there, it only adopts the leader epoch.
   void LogTruncated(LogPosition position);
 
   // A new session gets records only after the next update is stored. That update fails if an

@@ -14,8 +14,7 @@ void HeldPartitions::Add(const TopicPartition& name, TopicId id,
     held.chosen = before.mapped().chosen;
   if (answer.has_offset()) {
     held.committed = held.consumed = Offset(answer.offset());
-    // Other clients send 0 if they do not know the leader epoch.
-    held.epoch = LeaderEpoch(answer.leader_epoch() > 0 ? answer.leader_epoch() : -1);
+    held.epoch = LeaderEpoch(answer.has_leader_epoch() ? answer.leader_epoch() : -1);
   }
 }
 
@@ -35,6 +34,7 @@ bool HeldPartitions::RevokeAllBut(const GroupPartitions& target) {
     const auto wanted = target.find(name);
     if (held.revoked || (wanted != target.end() && wanted->second == held.id)) continue;
     held.last = consumer_.Position(name);
+    held.epoch = consumer_.PositionEpoch(name);
     held.revoked = true;
     stops = true;
   }
@@ -187,9 +187,9 @@ void HeldPartitions::AddOffset(const TopicPartition& name, Offset position,
   offset->set_partition(name.partition.value());
   offset->set_offset(position.value());
   // The leader epoch of the current position, which is at or after the committed offset in the
-  // same log. Epoch 0 is not sent, because other clients use 0 for "unknown".
-  const LeaderEpoch epoch = consumer_.PositionEpoch(name);
-  offset->set_leader_epoch(epoch > LeaderEpoch(0) ? epoch.value() : -1);
+  // same log.
+  const Held& held = held_.at(name);
+  offset->set_leader_epoch((held.revoked ? held.epoch : consumer_.PositionEpoch(name)).value());
 }
 
 }  // namespace conclave::client

@@ -80,7 +80,8 @@ class HeldPartitions {
   struct Held {
     TopicId id;
     std::optional<Offset> committed;
-    // The leader epoch that was committed with the offset (see StartAt::epoch).
+    // The leader epoch that was committed with the offset (see StartAt::epoch). After the
+    // revocation, it is the epoch of `last`.
     LeaderEpoch epoch{-1};
     // The offset that the member may commit: after the last consumed record, or the start position
     // if no record was consumed yet.

@@ -13,6 +13,7 @@
 #include "common/network/rpc/server.h"
 #include "common/network/transport/transport.h"
 #include "common/security/access/node_gate.h"
+#include "controller/core/brokers/stranded_brokers.h"
 #include "controller/core/controller_core.h"
 #include "controller/server/balancer.h"
 #include "controller/server/broker_sessions.h"
@@ -75,6 +76,12 @@ class LeaderRole {
   // Calls `release` with OK once this controller may answer a read; see PendingReads.
   void ReleaseOnceConfirmed(PendingReplies::Release release);
 
+  // Notes that a broker asks this controller for a registration or a session. A controller that
+  // is not active reports that to the active one.
+  void OnBrokerContact(BrokerId broker);
+  // Hands over to `voter` if the broker keeps reaching that voter, but not this controller.
+  void OnReferral(NodeId voter, BrokerId broker);
+
   // Checks the cluster id in a request. Returns INCONSISTENT_CLUSTER_ID if the caller expects
   // another cluster at this address. Requests without a cluster id are always accepted.
   absl::Status CheckCluster(const std::string& bytes) const;
@@ -116,6 +123,7 @@ class LeaderRole {
   PendingReads reads_;
   BrokerSessions sessions_;
   Balancer balancer_;
+  StrandedBrokers stranded_;
   // The index of the last entry that was applied to the metadata.
   LogIndex applied_index_;
   std::optional<TimerId> core_timer_;

@@ -22,6 +22,10 @@ inline constexpr Duration kSurveyTimeout = Duration::Seconds(2);
 void AskBrokers(const MetadataImage& image, Transport& transport, Executor& executor,
                 std::function<void(BrokerAnswers)> done, v1::DescribeBrokerRequest request = {});
 
+// Like AskBrokers(), for the brokers that are fenced.
+void AskFencedBrokers(const MetadataImage& image, Transport& transport, Executor& executor,
+                      std::function<void(BrokerAnswers)> done);
+
 // Like AskBrokers(), for the voters of `quorum` and for the controllers that the `brokers` have in
 // their configuration. These may include controllers of another quorum.
 void AskControllers(const v1::DescribeQuorumResponse& quorum, const BrokerAnswers& brokers,

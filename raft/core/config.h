@@ -25,7 +25,8 @@ struct Config {
   // A follower that hears nothing from its leader starts a campaign after a random time between
   // `min` and `max`, chosen again for each attempt. A voter refuses pre-votes for `min` after the
   // leader's last message. A leader resigns after `max` without answers from a majority, or if a
-  // write of its own takes longer than `max` to become durable.
+  // write of its own takes longer than `max` to become durable. With slow disks, the wait for
+  // votes and the limit for writes grow (docs/decisions/0094-half-working-nodes.md).
   Duration election_timeout_min = Duration::Milliseconds(500);
   Duration election_timeout_max = Duration::Milliseconds(1000);
   // A replica that has not seen a leader since its start needs the pre-votes of all voters. Once a

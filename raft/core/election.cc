@@ -1,6 +1,8 @@
 // The part of RaftCore for votes and pre-votes (Raft 5.2, 5.4.1; Ongaro's thesis 9.6; KIP-996).
 #include <glog/logging.h>
 
+#include <algorithm>
+
 #include "raft/core/quorum.h"
 #include "raft/core/raft_core.h"
 
@@ -9,6 +11,14 @@ namespace conclave::raft {
 Duration RaftCore::DrawTimeout() {
   return Duration::Nanoseconds(random_.Between(config_.election_timeout_min.nanoseconds(),
                                                config_.election_timeout_max.nanoseconds()));
+}
+
+// An election needs a sync of the candidate and then one of a voter. The wait doubles with each
+// election that has no winner, because slow disks would otherwise let all of them time out.
+void RaftCore::AwaitElectionResult() {
+  constexpr int kMaxDoublings = 5;
+  const int64_t factor = int64_t{1} << std::min(votes_without_leader_++, kMaxDoublings);
+  election_deadline_ = now_ + DrawTimeout() * factor;
 }
 
 bool RaftCore::HearsLiveLeader() const {
@@ -67,7 +77,7 @@ void RaftCore::StartElection() {
   AdoptTerm(term() + 1);
   hard_state_.vote = config_.self;
   role_ = Role::kCandidate;
-  election_deadline_ = now_ + DrawTimeout();
+  AwaitElectionResult();
   ++counters_.elections;
   campaign_.emplace().own_vote = writes_.next();
   for (const VoterSet::Member& member : log_.voters().members()) {
@@ -163,7 +173,7 @@ void RaftCore::HandleVoteRequest(const Admitted& in) {
     // After granting its vote, this replica gives the candidate a full election timeout before it
     // starts its own campaign.
     EndRole();
-    election_deadline_ = now_ + DrawTimeout();
+    AwaitElectionResult();
   }
   v1::RaftMessage message = NewMessage(in.from);
   message.mutable_vote_response()->set_granted(granted);

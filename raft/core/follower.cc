@@ -111,6 +111,8 @@ void RaftCore::FollowLeader(const ReplicaKey& leader) {
   if (role_ == Role::kProspective || role_ == Role::kCandidate) EndRole();
   leader_ = leader;
   has_seen_leader_ = true;
+  votes_without_leader_ = 0;
+  tolerated_write_time_ = Duration();
   leader_contact_ = now_;
   if (role_ == Role::kFollower) election_deadline_ = now_ + DrawTimeout();
 }

@@ -34,6 +34,8 @@ void RaftCore::BecomeLeader() {
   role_ = Role::kLeader;
   leader_ = config_.self;
   has_seen_leader_ = true;
+  votes_without_leader_ = 0;
+  tolerated_write_time_ = last_write_time_.value_or(Duration());
   ++counters_.elections_won;
   Leadership& leadership = leadership_.emplace();
   leadership.heartbeat_deadline = now_ + config_.heartbeat_interval;

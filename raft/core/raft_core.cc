@@ -86,6 +86,7 @@ bool RaftCore::Receive(const v1::RaftMessage& message, MonotonicTime now) {
     Reject(*std::move(result.rejection));
     return false;
   }
+  if (log_.voters().Contains(result.admitted->from)) heard_at_[result.admitted->from.node] = now_;
   if (RaisesTerm(*result.admitted)) AdoptTerm(result.admitted->term);
   Dispatch(*result.admitted);
   return true;
@@ -180,6 +181,11 @@ void RaftCore::PeerStreamReset(const ReplicaKey& peer, MonotonicTime now) {
 
 void RaftCore::Persisted(WriteTicket ticket, MonotonicTime now) {
   Advance(now);
+  if (const auto since = writes_.OldestSince(); since && ticket > writes_.durable()) {
+    last_write_time_ = now_ - *since;
+    if (*last_write_time_ < tolerated_write_time_ / 4)
+      tolerated_write_time_ = tolerated_write_time_ / 2;
+  }
   log_.MarkDurable(writes_.Complete(ticket));
   if (role_ == Role::kCandidate) CountCampaign();
   if (role_ == Role::kLeader) AdvanceCommit();
@@ -264,7 +270,7 @@ MonotonicTime RaftCore::NextDeadline() const {
   }
   MonotonicTime deadline = std::min(leadership_->heartbeat_deadline, QuorumDeadline());
   if (const auto since = OldestWriteSince()) {
-    deadline = std::min(deadline, *since + config_.election_timeout_max);
+    deadline = std::min(deadline, *since + WriteLimit());
   }
   return deadline;
 }
@@ -298,7 +304,15 @@ Status RaftCore::GetStatus() const {
                 .voters = log_.voters(),
                 .voters_committed = !log_.UncommittedVoters(),
                 .peers = {},
-                .counters = counters_};
+                .counters = counters_,
+                .votes_without_leader = votes_without_leader_,
+                .last_write_time = last_write_time_};
+  for (const VoterSet::Member& member : log_.voters().members()) {
+    const auto heard = heard_at_.find(member.key.node);
+    const bool is_silent =
+        heard == heard_at_.end() || now_ - heard->second > config_.election_timeout_max * 5;
+    if (is_silent && member.key != config_.self) status.silent_voters.push_back(member.key.node);
+  }
   if (!leadership_) return status;
   const auto add = [&](const ReplicaKey& key, const Progress& p, std::string endpoint,
                        bool observer) {
@@ -390,9 +404,15 @@ std::optional<MonotonicTime> RaftCore::OldestWriteSince() const {
   return in_flight ? in_flight : unwritten_since_;
 }
 
+// A replica that has won an election with a slow disk had no faster rival, so its resignation would
+// not help. A write may wait for the sync before it, and the third sync is a margin.
+Duration RaftCore::WriteLimit() const {
+  return std::max(config_.election_timeout_max, tolerated_write_time_ * 3);
+}
+
 bool RaftCore::WriteStalled() const {
   const auto since = OldestWriteSince();
-  return since && now_ >= *since + config_.election_timeout_max;
+  return since && now_ >= *since + WriteLimit();
 }
 
 v1::RaftMessage RaftCore::NewMessage(const ReplicaKey& to) const {

@@ -2,6 +2,7 @@
 #define CONCLAVE_RAFT_CORE_RAFT_CORE_H_
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -156,6 +157,7 @@ class RaftCore {
   void FinishJoiningIfCaughtUp();
   void MarkUnwritten();
   std::optional<MonotonicTime> OldestWriteSince() const;
+  Duration WriteLimit() const;
   bool WriteStalled() const;
   v1::RaftMessage NewMessage(const ReplicaKey& to) const;
   void Send(v1::RaftMessage message, WriteTicket after = WriteTicket());
@@ -164,6 +166,7 @@ class RaftCore {
 
   // Defined in election.cc.
   Duration DrawTimeout();
+  void AwaitElectionResult();
   bool HearsLiveLeader() const;
   void ElectionTimeout();
   void StartCampaign();
@@ -235,6 +238,9 @@ class RaftCore {
   WritesInFlight writes_;
   // The time since which changes have been waiting for the next write; empty if there are none.
   std::optional<MonotonicTime> unwritten_since_;
+  std::optional<Duration> last_write_time_;
+  // How long a write took when this replica was elected. It shrinks when the disk gets faster.
+  Duration tolerated_write_time_;
 
   Role role_ = Role::kObserver;
   // The leader of the current term. Once known, it is kept until the term ends.
@@ -249,6 +255,9 @@ class RaftCore {
   // The end of Config::first_election_wait; empty until a majority has granted its pre-votes.
   std::optional<MonotonicTime> first_election_at_;
   uint64_t pre_vote_round_ = 0;
+  int votes_without_leader_ = 0;
+  // The time of each voter's last message, for GetStatus().
+  std::map<NodeId, MonotonicTime> heard_at_;
   std::optional<Campaign> campaign_;      // set while prospective or candidate
   std::optional<Leadership> leadership_;  // set while leader
 

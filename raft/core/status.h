@@ -64,6 +64,13 @@ struct Status {
   // otherwise.
   std::vector<PeerStatus> peers;
   Counters counters;
+  // The number of elections in which this replica has voted since it last knew a leader.
+  int votes_without_leader = 0;
+  // How long the last write has needed to become durable; nullopt if there was none.
+  std::optional<Duration> last_write_time = std::nullopt;
+  // The other voters that have sent no message for several election timeouts. Followers do not talk
+  // to each other, so this has a meaning only while there is no leader.
+  std::vector<NodeId> silent_voters = {};
 };
 
 }  // namespace conclave::raft

@@ -11,6 +11,10 @@ from google.protobuf import descriptor_pb2, descriptor_pool
 GATED = ("MetadataBatch", "MetadataSnapshot", "GroupRecordKey", "GroupRecordValue", "TierRoot", "TierPage", "TierIndex")
 # The code that stores these does not know the feature level. Add a gate before you extend them.
 NOT_GATED = ("RaftEntry", "HardState", "LogPrefix", "VoterSet", "JournalGroup")
+# A release has these fields without `optional`, so it sends and stores their value 0 as absent. That
+# is safe only if "unknown" is a harmless reading of 0 (docs/decisions/0093-unknown-is-absent.md).
+MADE_OPTIONAL = ("OffsetCommit.leader_epoch", "CommittedOffset.leader_epoch", "GroupOffsetValue.leader_epoch",
+                 "NodeHint.epoch", "ProducePartitionResult.log_start_offset")
 PACKAGE = "conclave.v1."
 TEST_LEVEL = 1000
 Field = descriptor_pb2.FieldDescriptorProto
@@ -105,13 +109,17 @@ def breaking_changes(released, current):
             continue
         problems += [f"number {number} of {name} was {member}, and is now {current['types'][name].get(number, 'missing')}"
                      for number, member in members.items()
-                     if not _is_kept(member, current["types"][name].get(number))]
+                     if not _is_kept(_with_presence(name, member), current["types"][name].get(number))]
     known = stored_members(released, GATED + NOT_GATED)
     known_types = {name for name, _ in known}
     return problems + [
         f"{name}.{member['name']} is new, so its level must be higher than {highest_level(released)}"
         for (name, number), member in stored_members(current, GATED + NOT_GATED).items()
         if name in known_types and (name, number) not in known and (member["level"] or 0) <= highest_level(released)]
+
+
+def _with_presence(name, member):
+    return {**member, "form": "optional"} if f"{name}.{member['name']}" in MADE_OPTIONAL else member
 
 
 def _is_kept(released, current):

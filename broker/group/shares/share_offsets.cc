@@ -63,7 +63,7 @@ absl::StatusOr<v1::ResetShareOffsetsResponse> ShareOffsets::TryReset(
   RETURN_IF_ERROR(AdmitShareGroup(runtime_, members_, group, v1::GROUP_ID_NOT_FOUND));
   RETURN_IF_ERROR(CheckChange(group, reset.offsets_size()));
   v1::ResetShareOffsetsResponse response;
-  std::map<PartitionId, Offset> starts;
+  std::map<PartitionId, share::LogPosition> starts;
   size_t added = 0;
   for (const v1::OffsetCommit& asked : reset.offsets()) {
     const auto id = PartitionToReset(runtime_.topics(), asked);
@@ -75,7 +75,7 @@ absl::StatusOr<v1::ResetShareOffsetsResponse> ShareOffsets::TryReset(
       *result.mutable_error() = ErrorFromStatus(id.status());
       continue;
     }
-    starts[*id] = Offset(asked.offset());
+    starts[*id] = {Offset(asked.offset()), LeaderEpochOf(asked)};
     if (runtime_.speculative().FindProgress(group, *id) == nullptr) ++added;
   }
   RETURN_IF_ERROR(CheckRoomForProgress(runtime_, added));
@@ -84,7 +84,7 @@ absl::StatusOr<v1::ResetShareOffsetsResponse> ShareOffsets::TryReset(
 }
 
 void ShareOffsets::WriteStarts(const std::string& group,
-                               const std::map<PartitionId, Offset>& starts, Now now) {
+                               const std::map<PartitionId, share::LogPosition>& starts, Now now) {
   for (const auto& [id, start] : starts) CutTruncatedProgress(runtime_, group, id, now);
   RecordWriter writer = runtime_.NewWriter(now);
   const GroupImage& image = writer.image();
@@ -93,7 +93,7 @@ void ShareOffsets::WriteStarts(const std::string& group,
   for (const auto& [id, start] : starts) {
     const StoredProgress* stored = image.FindProgress(group, id);
     share::Progress progress = stored == nullptr ? share::Progress() : stored->progress();
-    share::ResetProgress(progress, {start, LeaderEpoch(-1)});
+    share::ResetProgress(progress, start);
     PutProgress(writer, group, id, std::move(progress),
                 NewProgressOrigin(*image.FindShareGroup(group), runtime_.topics(), id));
   }

@@ -9,6 +9,7 @@
 #include "broker/group/group_runtime.h"
 #include "broker/group/present_members.h"
 #include "broker/group/types.h"
+#include "broker/share/types.h"
 #include "common/base/types/ids.h"
 #include "common/data/metadata/partition.h"
 #include "conclave/v1/share.pb.h"
@@ -31,7 +32,8 @@ class ShareOffsets {
   absl::Status CheckChange(const std::string& group, int items) const;
   absl::StatusOr<v1::ResetShareOffsetsResponse> TryReset(const v1::ResetShareOffsetsRequest& reset,
                                                          Now now);
-  void WriteStarts(const std::string& group, const std::map<PartitionId, Offset>& starts, Now now);
+  void WriteStarts(const std::string& group,
+                   const std::map<PartitionId, share::LogPosition>& starts, Now now);
 
   GroupRuntime& runtime_;
   const PresentMembers& members_;

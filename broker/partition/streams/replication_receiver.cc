@@ -118,6 +118,9 @@ class ReplicationReceiver::LeaderStream : private Stream::Handler {
   // The reason why the last stream ended; OK if the leader has sent something since, or if this
   // broker follows no partition of the leader.
   absl::Status failure() const { return followed_.empty() ? absl::OkStatus() : failure_; }
+  void AddFailures(std::map<PartitionId, absl::Status>& failures) const {
+    for (const auto& [id, refusal] : refused_) failures[id] = refusal.why;
+  }
   uint64_t messages() const { return messages_; }
   uint64_t ReceivedBytes() const { return stream_.is_open() ? stream_.ReceivedFromServer() : 0; }
 
@@ -131,6 +134,7 @@ class ReplicationReceiver::LeaderStream : private Stream::Handler {
   // A partition that the leader refused to send, or whose records could not be appended. The
   // replica asks the leader again after a pause.
   struct Refusal {
+    absl::Status why;
     MonotonicTime retry_at;
     Duration pause = kFirstPause;
     // The refusal is not logged again before this time.
@@ -297,6 +301,7 @@ class ReplicationReceiver::LeaderStream : private Stream::Handler {
   // this broker, or one of the two disks may be full.
   void RetryLater(const PartitionId& id, const Replica& replica, const absl::Status& why) {
     Refusal& refusal = refused_[id];
+    refusal.why = why;
     refusal.retry_at = Now() + refusal.pause;
     refusal.pause = std::min(refusal.pause * 2, kLongestPause);
     owner_.executor_.PostAt(refusal.retry_at, [this] { Tick(); });
@@ -405,6 +410,14 @@ std::map<BrokerId, absl::Status> ReplicationReceiver::UnreachableLeaders() const
       unreachable[key.leader] = failure;
   }
   return unreachable;
+}
+
+std::map<PartitionId, absl::Status> ReplicationReceiver::Failures() const {
+  std::map<PartitionId, absl::Status> failures;
+  for (const auto& [key, stream] : streams_) {
+    if (!key.is_future) stream->AddFailures(failures);
+  }
+  return failures;
 }
 
 uint64_t ReplicationReceiver::MessagesFrom(BrokerId leader) const {

@@ -77,6 +77,9 @@ class ReplicationReceiver {
   // Returns the leaders that this broker follows but cannot reach, with the error of the last
   // attempt.
   std::map<BrokerId, absl::Status> UnreachableLeaders() const;
+  // Returns the replicas that the leader refuses or that cannot store its records, with the error
+  // of the last attempt.
+  std::map<PartitionId, absl::Status> Failures() const;
   // Returns how many messages have arrived from a leader.
   uint64_t MessagesFrom(BrokerId leader) const;
   // Returns how many bytes have arrived on the connection to a leader, which all shards share.

@@ -9,6 +9,7 @@
 #include "absl/status/status.h"
 #include "broker/server/fetch/fetch_collector.h"
 #include "broker/server/fetch/fetch_context.h"
+#include "broker/server/fetch/message_size.h"
 #include "common/network/rpc/client.h"
 #include "common/network/rpc/fetch_payloads.h"
 #include "common/network/rpc/server_stream.h"
@@ -46,6 +47,7 @@ class FetchStream : private MessageHandler<v1::FetchRequest> {
   std::function<void()> on_closed_;
   // Exists from the request until the end of the stream.
   std::optional<FetchCollector> collector_;
+  std::optional<MessageSize> size_;
   bool has_sent_ = false;
   bool has_ended_ = false;
 };

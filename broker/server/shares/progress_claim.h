@@ -16,10 +16,12 @@
 
 namespace conclave::broker {
 
-// Returns an offset of the log with the leader epoch of the record before it.
+// Returns an offset of a leader's log with the leader epoch of the record before it, or with the
+// current epoch if the log has forgotten that record.
 share::LogPosition PositionInLog(const Replica& replica, Offset offset);
 
-// Returns `end`, or an earlier position if the log has lost records below it (KIP-320).
+// Returns `end`, or an earlier position if the log has lost records below it (KIP-320). The result
+// always has a leader epoch, so that a later leader notices a truncation.
 share::LogPosition LastCommonPosition(const Replica& replica, share::LogPosition end);
 
 // Claims the progress of a group at its coordinator. A group without progress begins at `start`.

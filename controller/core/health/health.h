@@ -33,6 +33,8 @@ struct HealthInputs {
   // See ControllerCore::other_histories().
   std::map<BrokerId, std::string> other_histories = {};
   ControllerAnswers controller_answers = {};
+  // The answers of fenced brokers, which may be running without a session.
+  BrokerAnswers fenced_answers = {};
 };
 
 // Returns one of the HEALTH_PROBLEM_PARTITIONS_… values, or HEALTH_PROBLEM_UNSPECIFIED if all

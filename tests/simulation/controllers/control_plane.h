@@ -210,7 +210,7 @@ class ControlPlane {
   std::array<SimDisk, kMaxDisks>& DisksOf(int node) { return host(node).disks; }
   // Returns the number of the disk that has a log.
   int DiskWith(int broker, const broker::Replica& replica) const;
-  // Gives all disks of all nodes unlimited space, and lets their appends succeed.
+  // Gives all disks of all nodes unlimited space and their usual speed, and lets appends succeed.
   void RepairDisks();
   // The following functions need a broker that is up. The first one ignores directories that are
   // offline.

@@ -31,6 +31,8 @@ struct SimDisk {
   bool is_used = false;
   bool is_mounted = true;
   MonotonicTime hangs_until;
+  // Each sync takes this much longer than usual.
+  Duration slowness;
 
   // These exist while a broker runs on the disk. The first executor syncs.
   std::vector<std::unique_ptr<SimExecutor>> executors;
