@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <deque>
 #include <optional>
 #include <string>
 #include <utility>
@@ -89,7 +90,7 @@ class CoordinatorRuntime : public Coordinator {
   }
 
   void LeadershipConfirmed(ReadRound round) final {
-    for (const Read& read : rounds_.Finish(round)) OnRead(read);
+    for (Read& read : rounds_.Finish(round)) confirmed_.push_back(std::move(read));
     StartRound();
   }
   void LeadershipNotConfirmed(ReadRound round, const absl::Status& why) final {
@@ -119,11 +120,19 @@ class CoordinatorRuntime : public Coordinator {
     for (const RequestId request : requests_.All()) Refuse(request, moved);
     DropAppendActions(AppendTicket());
     rounds_.Clear();
+    confirmed_.clear();
     next_deadline_ = MonotonicTime::Never();
   }
 
-  // Returns the actions to execute, in order. Each one is returned once.
-  std::vector<Action> TakeActions() { return std::exchange(actions_, {}); }
+  // Returns the next actions to execute, in order. Call this until it returns none. It answers only
+  // one read at a time, so that the driver can count each response before the next is built.
+  std::vector<Action> TakeActions() {
+    while (actions_.empty() && !confirmed_.empty()) {
+      OnRead(confirmed_.front());
+      confirmed_.pop_front();
+    }
+    return std::exchange(actions_, {});
+  }
 
   bool IsServing() const { return state_ == State::kServing; }
   // Returns the error for calls while the coordinator is not serving.
@@ -149,6 +158,8 @@ class CoordinatorRuntime : public Coordinator {
   // The records on which `deferred` is based are committed, or they have been given up.
   virtual void Execute(Deferred deferred, Now now) = 0;
   virtual void Fail(Deferred deferred, const absl::Status& why, Now now) = 0;
+  // Returns the size of a response that waits for a commit. It counts like uncommitted records.
+  virtual size_t BytesOf(const Deferred& /*deferred*/) const { return 0; }
   // Follows the calls of Execute() for a batch.
   virtual void OnCommitted(AppendTicket /*ticket*/, Now /*now*/) {}
   // This append and all later ones have failed, and the speculative image has been rebuilt. The
@@ -199,17 +210,18 @@ class CoordinatorRuntime : public Coordinator {
   // `then` when all records so far are committed.
   std::optional<AppendTicket> Commit(std::vector<Record> records, std::vector<Deferred> then,
                                      Now now) {
+    std::optional<AppendTicket> ticket;
     if (!records.empty()) {
-      const AppendTicket ticket = batches_.Add(records, std::move(then));
-      AddAction(Append{ticket, std::move(records)});
-      return ticket;
+      ticket = batches_.Add(records);
+      AddAction(Append{*ticket, std::move(records)});
     }
     for (Deferred& deferred : then) Defer(std::move(deferred), now);
-    return std::nullopt;
+    return ticket;
   }
   void Defer(Deferred deferred, Now now) {
     if (batches_.batches().empty()) return Execute(std::move(deferred), now);
-    batches_.Defer(std::move(deferred));
+    const size_t bytes = BytesOf(deferred);
+    batches_.Defer(std::move(deferred), bytes);
   }
 
   // Passes the read to OnRead() after a leadership check. Its call must be registered.
@@ -244,6 +256,7 @@ class CoordinatorRuntime : public Coordinator {
   PendingBatches<Image, Deferred> batches_;
   WaitingRequests requests_;
   ReadRounds<Read> rounds_;
+  std::deque<Read> confirmed_;
   MonotonicTime next_deadline_ = MonotonicTime::Never();
   std::vector<Action> actions_;
 };

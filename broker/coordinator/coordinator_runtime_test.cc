@@ -43,11 +43,14 @@ class TextCoordinator : public CoordinatorRuntime<TextTypes> {
   // Returns the responses and the names of the errors since the last call.
   std::string Replies() {
     std::string all;
-    for (const Action& action : TakeActions()) {
-      const auto* reply = std::get_if<Reply>(&action);
-      if (reply == nullptr) continue;
-      all += reply->status.ok() ? reply->response : v1::ErrorCode_Name(ErrorCodeOf(reply->status));
-      all += ";";
+    for (auto actions = TakeActions(); !actions.empty(); actions = TakeActions()) {
+      for (const Action& action : actions) {
+        const auto* reply = std::get_if<Reply>(&action);
+        if (reply == nullptr) continue;
+        all +=
+            reply->status.ok() ? reply->response : v1::ErrorCode_Name(ErrorCodeOf(reply->status));
+        all += ";";
+      }
     }
     return all;
   }

@@ -41,19 +41,23 @@ class PendingBatches {
   // Change this image only by records that you then pass to Add().
   Image& mutable_speculative() { return speculative_; }
   const std::deque<Batch>& batches() const { return batches_; }
-  // The size of the keys and values of all pending batches.
+  // The size of the keys and values of all pending batches, and of what is deferred.
   size_t bytes() const { return bytes_; }
 
-  AppendTicket Add(std::vector<Record> records, std::vector<Deferred> then) {
+  AppendTicket Add(std::vector<Record> records) {
     size_t bytes = 0;
     for (const Record& record : records)
       bytes += record.key.size() + (record.value ? record.value->size() : 0);
     bytes_ += bytes;
-    batches_.push_back({++last_ticket_, std::nullopt, std::move(records), std::move(then), bytes});
+    batches_.push_back({++last_ticket_, std::nullopt, std::move(records), {}, bytes});
     return last_ticket_;
   }
   // Adds to the newest batch, which must exist.
-  void Defer(Deferred deferred) { batches_.back().then.push_back(std::move(deferred)); }
+  void Defer(Deferred deferred, size_t bytes) {
+    batches_.back().then.push_back(std::move(deferred));
+    batches_.back().bytes += bytes;
+    bytes_ += bytes;
+  }
 
   void Appended(AppendTicket ticket, Offset end) {
     for (Batch& batch : batches_) {

@@ -8,6 +8,7 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_cat.h"
+#include "broker/group/name_pattern.h"
 #include "broker/group/names.h"
 #include "broker/group/partition_protos.h"
 #include "broker/group/rebalance.h"
@@ -241,7 +242,7 @@ absl::StatusOr<MemberDescription> ConsumerMembership::Describe(
     RETURN_IF_ERROR(CheckNames("a topic name", {topic}));
   if (!asked.topic_pattern().empty() &&
       (before == nullptr || before->topic_pattern != asked.topic_pattern())) {
-    RETURN_IF_ERROR(CheckTopicPattern(asked.topic_pattern()));
+    RETURN_IF_ERROR(NamePattern::Parse(asked.topic_pattern()).status());
   }
   const auto assignor = ParseAssignor(asked.assignor());
   if (!assignor) {

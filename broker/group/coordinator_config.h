@@ -53,17 +53,10 @@ struct CoordinatorConfig {
   // The limit for the metadata of all members of a classic group, and also for their assignments.
   // Both are in one record, which must fit into the largest possible batch of 32 MiB.
   size_t max_classic_group_bytes = size_t{8} << 20;
-  // The maximum number of classic groups that have members, or wait for a new one.
-  size_t max_classic_groups = 10'000;
 
   // Returns the settings of a share group.
   std::function<ShareGroupConfig(const std::string&)> share_config_of_group =
       [](const std::string&) { return ResolveShareGroupConfig({}); };
-  // These limits apply to all share groups of one coordinator together. At the limit of ranges, no
-  // group starts in a further partition, but the coordinator still stores all acknowledgements.
-  size_t max_share_groups = 1'000;
-  size_t max_share_partitions = 20'000;
-  size_t max_share_ranges = 500'000;
 };
 
 }  // namespace conclave::group

@@ -77,15 +77,6 @@ void StoreCopiedOffsets(GroupRuntime& runtime, const PresentMembers& members, Re
   absl::Status valid = CheckGroupId(copy.group());
   valid.Update(CheckIsNoShareGroup(runtime, copy.group(), v1::INCONSISTENT_GROUP_PROTOCOL));
   if (!valid.ok()) return runtime.Refuse(request, valid);
-  // A source could otherwise fill the memory by listing other groups in each round.
-  constexpr size_t kMaxGroupsOfCoordinator = 5000;
-  if (runtime.speculative().groups().size() >= kMaxGroupsOfCoordinator &&
-      runtime.speculative().Find(copy.group()) == nullptr) {
-    return runtime.Refuse(
-        request,
-        MakeError(v1::POLICY_VIOLATION,
-                  "this cluster has too many groups. Delete some, and select fewer with --groups"));
-  }
   v1::CopyOffsetsResponse response;
   response.set_has_members(members.Count(copy.group()) > 0);
   response.set_has_other_topics(HasOwnOffsets(runtime, copy));

@@ -17,7 +17,7 @@ namespace {
 
 constexpr Duration kUpdateRetryDelay = Duration::Seconds(1);
 
-bool Subscribes(const Group& group, const std::set<std::string>& topics) {
+bool Subscribes(const Group& group, const std::set<std::string>& topics, const TopicView& view) {
   std::set<std::string> patterns;
   for (const auto& [id, member] : group.members) {
     for (const std::string& topic : topics) {
@@ -25,8 +25,11 @@ bool Subscribes(const Group& group, const std::set<std::string>& topics) {
     }
     patterns.insert(member.description->topic_pattern);
   }
-  return std::ranges::any_of(patterns,
-                             [&](const auto& pattern) { return MatchesAnyTopic(pattern, topics); });
+  return std::ranges::any_of(patterns, [&](const auto& pattern) {
+    return !pattern.empty() && std::ranges::any_of(topics, [&](const auto& topic) {
+      return view.Compiled(pattern).Matches(topic);
+    });
+  });
 }
 
 bool Subscribes(const ShareGroup& group, const std::set<std::string>& topics) {
@@ -73,7 +76,18 @@ void GroupCoordinator::HandleMemberMessage(StreamId stream, const v1::MemberMess
   if (absl::Status serving = CheckServing(); !serving.ok()) {
     return AddAction(EndStream{stream, std::move(serving)});
   }
+  const size_t patterns = topics_.pattern_count();
   consumers_.HandleMessage(stream, message, now);
+  if (topics_.pattern_count() > patterns) ForgetUnusedPatterns();
+}
+
+void GroupCoordinator::ForgetUnusedPatterns() {
+  if (topics_.pattern_count() == 0) return;
+  std::set<std::string_view> used;
+  for (const auto& [name, group] : speculative().groups()) {
+    for (const auto& [id, member] : group.members) used.insert(member.description->topic_pattern);
+  }
+  topics_.KeepPatterns(used);
 }
 
 void GroupCoordinator::FetchOffsets(RequestId request, const v1::FetchOffsetsRequest& fetch,
@@ -91,11 +105,12 @@ void GroupCoordinator::DescribeShareOffsets(RequestId request,
   if (AcceptRequest(request, now)) StartRead({request, asked});
 }
 
-void GroupCoordinator::ListGroups(RequestId request, const v1::ListGroupsRequest& list) {
+void GroupCoordinator::ListGroups(RequestId request, const v1::ListGroupsRequest& list,
+                                  const GroupReader::Filter& is_listed) {
   if (absl::Status serving = CheckServing(); !serving.ok()) {
     return AddAction(Reply{request, std::move(serving), {}});
   }
-  AddAction(Reply{request, absl::OkStatus(), reader_.ListGroups(list)});
+  AddAction(Reply{request, absl::OkStatus(), reader_.ListGroups(list, is_listed)});
 }
 
 // --- The log ---
@@ -142,6 +157,17 @@ void GroupCoordinator::Fail(Deferred deferred, const absl::Status& why, Now now)
   sessions_.Fail(deferred, why, now);
 }
 
+size_t GroupCoordinator::BytesOf(const Deferred& deferred) const {
+  const auto* reply = std::get_if<Reply>(&deferred);
+  if (reply == nullptr) return 0;
+  return std::visit(
+      [](const auto& response) -> size_t {
+        if constexpr (requires { response.ByteSizeLong(); }) return response.ByteSizeLong();
+        return 0;
+      },
+      reply->response);
+}
+
 void GroupCoordinator::OnCommitted(AppendTicket ticket, Now now) {
   if (members_.classic() != nullptr) members_.classic()->Committed(ticket, now);
 }
@@ -183,7 +209,7 @@ void GroupCoordinator::TopicsChanged(const std::vector<TopicChange>& changes,
     }
     // A rewind raises a leader epoch, so its topic is among the changes.
     if (any_linked) LowerRewoundOffsets(*this, members_, group, now);
-    if (Subscribes(*speculative().Find(group), changed)) {
+    if (Subscribes(*speculative().Find(group), changed, topics_)) {
       RecordWriter writer = NewWriter(now);
       StartNewPartitionsAtZero(writer, group, topics_);
       // The reason names no topic, because a member may lack the permission to see it.

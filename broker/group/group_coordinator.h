@@ -87,6 +87,8 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
   void HandleMemberMessage(StreamId stream, const v1::MemberMessage& message, Now now);
   // Reports that the stream is broken, or that the member has ended it.
   void StreamClosed(StreamId stream, Now now) { sessions_.StreamClosed(stream, now); }
+  // Frees the compiled patterns of members that have left.
+  void ForgetUnusedPatterns();
 
   // --- Calls: each one gets exactly one Reply ---
 
@@ -98,7 +100,8 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
   }
   void FetchOffsets(RequestId request, const v1::FetchOffsetsRequest& fetch, Now now);
   void DescribeGroups(RequestId request, const v1::DescribeGroupsRequest& describe, Now now);
-  void ListGroups(RequestId request, const v1::ListGroupsRequest& list);
+  void ListGroups(RequestId request, const v1::ListGroupsRequest& list,
+                  const GroupReader::Filter& is_listed = nullptr);
   void DeleteGroup(RequestId request, const v1::DeleteGroupRequest& asked, Now now) {
     cleaner_.DeleteGroup(request, asked, now);
   }
@@ -172,6 +175,7 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
   void OnActivated(Now now) override;
   void Execute(Deferred deferred, Now now) override;
   void Fail(Deferred deferred, const absl::Status& why, Now now) override;
+  size_t BytesOf(const Deferred& deferred) const override;
   void OnCommitted(AppendTicket ticket, Now now) override;
   void OnUndone(AppendTicket ticket, std::vector<Deferred> undone, const absl::Status& why,
                 Now now) override;

@@ -198,7 +198,8 @@ v1::GroupDescription GroupReader::DescriptionOf(const std::string& name) const {
   return out;
 }
 
-v1::ListGroupsResponse GroupReader::ListGroups(const v1::ListGroupsRequest& list) const {
+v1::ListGroupsResponse GroupReader::ListGroups(const v1::ListGroupsRequest& list,
+                                               const Filter& is_listed) const {
   // A new classic group has no records before its first generation.
   std::map<std::string, const Group*> groups;
   if (members_.classic() != nullptr) {
@@ -207,6 +208,7 @@ v1::ListGroupsResponse GroupReader::ListGroups(const v1::ListGroupsRequest& list
   for (const auto& [name, group] : runtime_.committed().groups()) groups[name] = &group;
   v1::ListGroupsResponse response;
   for (const auto& [name, group] : groups) {
+    if (is_listed && !is_listed(name)) continue;
     v1::GroupListing& listing = *response.add_groups();
     listing.set_group(name);
     if (members_.AreClassic(name)) {

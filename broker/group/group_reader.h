@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_BROKER_GROUP_GROUP_READER_H_
 #define CONCLAVE_BROKER_GROUP_GROUP_READER_H_
 
+#include <functional>
 #include <string>
 
 #include "absl/status/status.h"
@@ -16,13 +17,17 @@ namespace conclave::group {
 // arguments of the constructor must outlive the object.
 class GroupReader {
  public:
+  // Selects groups by their names. An empty function selects all.
+  using Filter = std::function<bool(const std::string&)>;
+
   GroupReader(const GroupRuntime& runtime, const PresentMembers& members,
               const MemberSessions& sessions)
       : runtime_(runtime), members_(members), sessions_(sessions) {}
 
   // Returns the response or the error for a read. Call this only after a leadership check.
   Reply ReplyTo(const RuntimeTypes::Read& read) const;
-  v1::ListGroupsResponse ListGroups(const v1::ListGroupsRequest& list) const;
+  v1::ListGroupsResponse ListGroups(const v1::ListGroupsRequest& list,
+                                    const Filter& is_listed) const;
 
  private:
   absl::Status CheckReader(const v1::FetchOffsetsRequest& fetch) const;

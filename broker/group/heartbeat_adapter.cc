@@ -118,8 +118,9 @@ v1::MemberSubscription HeartbeatAdapter::SubscriptionOf(
 std::vector<Action> HeartbeatAdapter::TakeActions() {
   std::vector<Action> others;
   // Respond() adds replies to the coordinator's actions.
-  for (auto actions = coordinator_.TakeActions(); !actions.empty();
-       actions = coordinator_.TakeActions()) {
+  while (others.empty()) {
+    std::vector<Action> actions = coordinator_.TakeActions();
+    if (actions.empty()) break;
     for (Action& action : actions) {
       const auto* send = std::get_if<Send>(&action);
       const auto* end = std::get_if<EndStream>(&action);

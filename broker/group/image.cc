@@ -90,6 +90,20 @@ absl::Status GroupImage::ApplyToShareGroup(const RecordName& name,
 
 absl::Status GroupImage::Apply(std::string_view key, std::optional<std::string_view> value) {
   ASSIGN_OR_RETURN(const auto name, ParseRecordKey(key));
+  RETURN_IF_ERROR(ApplyValue(name, value));
+  if (value && name.IsOfWholeGroup() && groups_.contains(name.group)) {
+    if (std::string owner = OwnerInValue(*value); !owner.empty())
+      owners_[name.group] = std::move(owner);
+  }
+  return absl::OkStatus();
+}
+
+std::string GroupImage::OwnerOf(const std::string& group) const {
+  const auto found = owners_.find(group);
+  return found == owners_.end() ? "" : found->second;
+}
+
+absl::Status GroupImage::ApplyValue(const RecordName& name, std::optional<std::string_view> value) {
   if (name.IsOfShareGroup()) return ApplyToShareGroup(name, value);
   if (name.kind == RecordKind::kOffset || name.kind == RecordKind::kPending)
     return ApplyOffset(name, value);
@@ -192,7 +206,9 @@ const StoredProgress* GroupImage::FindProgress(const std::string& group,
 
 void GroupImage::RemoveIfEmpty(const std::string& group) {
   const auto found = groups_.find(group);
-  if (found != groups_.end() && found->second == Group()) groups_.erase(found);
+  if (found == groups_.end() || found->second != Group()) return;
+  owners_.erase(group);
+  groups_.erase(found);
 }
 
 }  // namespace conclave::group

@@ -117,14 +117,23 @@ class GroupImage {
   const ShareGroup* FindShareGroup(const std::string& group) const;
   const StoredProgress* FindProgress(const std::string& group, const PartitionId& id) const;
 
-  friend bool operator==(const GroupImage&, const GroupImage&) = default;
+  // Returns the owner that the log names for a group; it may be empty. Only replayed records have
+  // one, because the driver adds it; see AdmitRecord().
+  std::string OwnerOf(const std::string& group) const;
+
+  // Ignores the owners.
+  friend bool operator==(const GroupImage& a, const GroupImage& b) {
+    return a.groups_ == b.groups_;
+  }
 
  private:
+  absl::Status ApplyValue(const RecordName& name, std::optional<std::string_view> value);
   absl::Status ApplyOffset(const RecordName& name, std::optional<std::string_view> value);
   absl::Status ApplyToShareGroup(const RecordName& name, std::optional<std::string_view> value);
   void RemoveIfEmpty(const std::string& group);
 
   std::map<std::string, Group> groups_;
+  std::map<std::string, std::string> owners_;
 };
 
 }  // namespace conclave::group

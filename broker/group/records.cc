@@ -230,11 +230,23 @@ GroupRecord PendingTombstone(const std::string& group, const PendingKey& key) {
   return {PendingKeyBytes(group, key), std::nullopt};
 }
 
-absl::Status AdmitRecord(GroupRecord& record, FeatureLevel level) {
+std::string OwnerInValue(std::string_view bytes) {
+  v1::GroupRecordValue value;
+  return value.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())) ? value.owner() : "";
+}
+
+absl::Status AdmitRecord(GroupRecord& record, FeatureLevel level,
+                         const std::function<std::string(const std::string&)>& owner_of) {
   v1::GroupRecordKey key;
   v1::GroupRecordValue value;
   if (!key.ParseFromString(record.key) || (record.value && !value.ParseFromString(*record.value)))
     return MakeError(v1::INVALID_REQUEST, "a text in the state of the group is not valid UTF-8");
+  if (owner_of && level >= kOwnerLevel &&
+      (value.has_group() || value.has_classic() || value.has_share_group())) {
+    ASSIGN_OR_RETURN(const RecordName name, ParseRecordKey(record.key));
+    value.set_owner(owner_of(name.group));
+    record.value = value.SerializeAsString();
+  }
   if (record.value && level >= kTestLevel) {
     value.set_test_mark(true);
     record.value = value.SerializeAsString();

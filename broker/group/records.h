@@ -2,6 +2,7 @@
 #define CONCLAVE_BROKER_GROUP_RECORDS_H_
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <set>
 #include <string>
@@ -118,8 +119,13 @@ GroupRecord OffsetTombstone(const std::string& group, const PartitionId& partiti
 GroupRecord PendingTombstone(const std::string& group, const PendingKey& key);
 
 // Every record passes this function before it is appended to the log of a cluster with the feature
-// level `level`. Returns the errors of CheckLevel().
-absl::Status AdmitRecord(GroupRecord& record, FeatureLevel level);
+// level `level`. Returns the errors of CheckLevel(). From kOwnerLevel on, it adds the result of
+// `owner_of` to the records that describe a whole group.
+absl::Status AdmitRecord(
+    GroupRecord& record, FeatureLevel level,
+    const std::function<std::string(const std::string& group)>& owner_of = nullptr);
+// Returns the owner that a valid value names; it may be empty.
+std::string OwnerInValue(std::string_view value);
 
 enum class RecordKind {
   kGroup,
@@ -150,6 +156,10 @@ struct RecordName {
   // The slot of a page of progress.
   int32_t slot = 0;
 
+  bool IsOfWholeGroup() const {
+    return kind == RecordKind::kGroup || kind == RecordKind::kGeneration ||
+           kind == RecordKind::kShareGroup;
+  }
   bool IsOfShareGroup() const { return kind >= RecordKind::kShareGroup; }
 };
 

@@ -1,49 +1,8 @@
 #include "broker/group/topic_view.h"
 
-#include <re2/re2.h>
-
-#include <algorithm>
-
-#include "absl/strings/str_cat.h"
-#include "common/base/bytes/utf8.h"
-#include "common/base/error/error.h"
+#include <utility>
 
 namespace conclave::group {
-namespace {
-
-constexpr size_t kMaxPatternBytes = 32 * 1024;
-constexpr size_t kMaxCachedPatterns = 1'000;
-
-RE2::Options PatternOptions() {
-  RE2::Options options(RE2::Quiet);
-  options.set_max_mem(1 << 20);
-  return options;
-}
-
-bool Includes(const RE2& pattern, const std::string& topic) {
-  return pattern.ok() && RE2::FullMatch(topic, pattern);
-}
-
-}  // namespace
-
-absl::Status CheckTopicPattern(const std::string& pattern) {
-  if (pattern.size() > kMaxPatternBytes || !IsValidUtf8(pattern)) {
-    return MakeError(v1::INVALID_REGULAR_EXPRESSION,
-                     absl::StrCat("a topic pattern must be valid UTF-8 of at most ",
-                                  kMaxPatternBytes, " bytes"));
-  }
-  const RE2 compiled(pattern, PatternOptions());
-  if (compiled.ok()) return absl::OkStatus();
-  return MakeError(v1::INVALID_REGULAR_EXPRESSION,
-                   absl::StrCat("the topic pattern ", pattern,
-                                " is not a valid RE2 expression: ", ToValidUtf8(compiled.error())));
-}
-
-bool MatchesAnyTopic(const std::string& pattern, const std::set<std::string>& topics) {
-  if (pattern.empty()) return false;
-  const RE2 compiled(pattern, PatternOptions());
-  return std::ranges::any_of(topics, [&](const auto& topic) { return Includes(compiled, topic); });
-}
 
 const LinkState& TopicView::links() const {
   static const LinkState& none = *new LinkState;
@@ -51,7 +10,12 @@ const LinkState& TopicView::links() const {
 }
 
 void TopicView::Set(const std::string& name, std::optional<TopicInfo> topic) {
-  if (by_name_.contains(name) != topic.has_value()) matches_.clear();
+  if (by_name_.contains(name) != topic.has_value()) {
+    for (auto& [text, matches] : matches_) {
+      if (!topic) matches.topics.erase(name);
+      if (topic && matches.pattern.Matches(name)) matches.topics.insert(name);
+    }
+  }
   if (const auto before = by_name_.find(name); before != by_name_.end()) {
     // After an undelete under another name, the entry for this id may have the new name already,
     // and must then stay.
@@ -65,15 +29,21 @@ void TopicView::Set(const std::string& name, std::optional<TopicInfo> topic) {
 }
 
 const std::set<std::string>& TopicView::Matching(const std::string& pattern) const {
+  static const auto& none = *new std::set<std::string>;
+  return pattern.empty() ? none : MatchesOf(pattern).topics;
+}
+
+const TopicView::Matches& TopicView::MatchesOf(const std::string& pattern) const {
   if (const auto known = matches_.find(pattern); known != matches_.end()) return known->second;
-  if (matches_.size() >= kMaxCachedPatterns) matches_.clear();
-  std::set<std::string>& names = matches_[pattern];
-  if (pattern.empty()) return names;
-  const RE2 compiled(pattern, PatternOptions());
+  Matches matches{NamePattern(pattern), {}};
   for (const auto& [name, topic] : by_name_) {
-    if (Includes(compiled, name)) names.insert(names.end(), name);
+    if (matches.pattern.Matches(name)) matches.topics.insert(matches.topics.end(), name);
   }
-  return names;
+  return matches_.emplace(pattern, std::move(matches)).first->second;
+}
+
+void TopicView::KeepPatterns(const std::set<std::string_view>& used) {
+  std::erase_if(matches_, [&](const auto& entry) { return !used.contains(entry.first); });
 }
 
 }  // namespace conclave::group

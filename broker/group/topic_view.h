@@ -7,9 +7,10 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 
-#include "absl/status/status.h"
+#include "broker/group/name_pattern.h"
 #include "common/base/types/ids.h"
 #include "common/data/metadata/link_state.h"
 #include "common/data/metadata/partition.h"
@@ -23,13 +24,6 @@ struct TopicInfo {
 
   friend bool operator==(const TopicInfo&, const TopicInfo&) = default;
 };
-
-// Returns INVALID_REGULAR_EXPRESSION unless `pattern` is an RE2 expression of limited size.
-absl::Status CheckTopicPattern(const std::string& pattern);
-
-// Returns true if a subscription to `pattern` includes one of `topics`. The whole name must match,
-// as in Kafka. No pattern includes __consumer_offsets.
-bool MatchesAnyTopic(const std::string& pattern, const std::set<std::string>& topics);
 
 // The part of the cluster's metadata about topics that groups need.
 class TopicView {
@@ -73,15 +67,28 @@ class TopicView {
   // Returns the names of the topics that match a subscription pattern. An invalid or empty pattern
   // matches nothing. The reference is valid until the next call of any method.
   const std::set<std::string>& Matching(const std::string& pattern) const;
+  // Returns the compiled pattern. The view keeps it and its topics up to date until KeepPatterns()
+  // removes it.
+  const NamePattern& Compiled(const std::string& pattern) const {
+    return MatchesOf(pattern).pattern;
+  }
+  size_t pattern_count() const { return matches_.size(); }
+  void KeepPatterns(const std::set<std::string_view>& used);
 
  private:
+  struct Matches {
+    NamePattern pattern;
+    std::set<std::string> topics;
+  };
+
+  const Matches& MatchesOf(const std::string& pattern) const;
+
   std::function<bool(TopicId)> is_deleted_;
   RestoredEndFinder find_restored_end_;
   const LinkState* links_ = nullptr;
   std::map<std::string, TopicInfo> by_name_;
   std::map<TopicId, Named> by_id_;
-  // The results of Matching() since the last topic was created or deleted.
-  mutable std::map<std::string, std::set<std::string>> matches_;
+  mutable std::map<std::string, Matches> matches_;
 };
 
 }  // namespace conclave::group

@@ -18,9 +18,15 @@ TEST(TopicViewTest, MatchesFollowCreationAndDeletion) {
   EXPECT_TRUE(topics.Matching("(").empty());
 }
 
-TEST(TopicViewTest, APatternMustBeSmall) {
-  EXPECT_EQ(ErrorCodeOf(CheckTopicPattern(std::string(40'000, 'a'))),
-            v1::INVALID_REGULAR_EXPRESSION);
+TEST(TopicViewTest, KeepsAPatternCompiledWhileItIsUsed) {
+  TopicView topics;
+  topics.Matching("a.");
+  topics.Matching("b.");
+  topics.Set("a1", TopicInfo{TopicId::FromRandom(1, 1), 1});
+  EXPECT_EQ(topics.pattern_count(), 2u);
+  topics.KeepPatterns({"a."});
+  EXPECT_EQ(topics.Matching("a."), std::set<std::string>{"a1"});
+  EXPECT_EQ(topics.pattern_count(), 1u);
 }
 
 }  // namespace

@@ -26,21 +26,14 @@
 #include "common/network/rpc/metadata_methods.h"
 #include "common/network/rpc/produce_payloads.h"
 #include "common/network/rpc/replication_payloads.h"
-#include "common/network/rpc/routes.h"
 #include "common/security/clients/client_listing.h"
 
 namespace conclave::broker {
 namespace {
 
-// The maximum time for a forwarded request, even if its client would wait longer.
-constexpr Duration kForwardTimeout = Duration::Seconds(30);
-// A forwarded request ends this much earlier than the client's deadline, so that the client still
-// receives the error.
-constexpr Duration kForwardMargin = Duration::Milliseconds(50);
-// How long the broker waits for one controller to answer a forwarded request before it tries the
-// next controller.
-constexpr Duration kForwardAttemptTimeout = Duration::Seconds(5);
-// The same limit for requests of the broker itself, such as ISR changes.
+// How long the broker waits for one controller before it tries the next one. The first limit is for
+// the bucket and links, and the second for urgent requests, such as ISR changes.
+constexpr Duration kBackgroundAttemptTimeout = Duration::Seconds(5);
 constexpr Duration kAttemptTimeout = Duration::Seconds(2);
 // How long a stopping broker waits until its followers have all acknowledged records.
 constexpr Duration kStopHandoverTimeout = Duration::Seconds(3);
@@ -61,15 +54,6 @@ absl::Status CheckStrayLogsLoaded(ShardSet& shards) {
       return MakeError(v1::NOT_READY, "the broker has not read its stray logs yet; try again");
   }
   return absl::OkStatus();
-}
-
-// Replaces the addresses of brokers in a controller's response by those for a client's listener.
-void UseListener(const std::string& name, v1::DescribeClusterResponse& response) {
-  if (name.empty() || name == kDefaultListener) return;
-  for (v1::BrokerDescription& broker : *response.mutable_brokers()) {
-    const auto found = std::ranges::find(broker.listeners(), name, &v1::BrokerListener::name);
-    broker.set_endpoint(found == broker.listeners().end() ? "" : found->endpoint());
-  }
 }
 
 // Implements security::VisibleTopicName.
@@ -102,7 +86,8 @@ absl::StatusOr<std::unique_ptr<BrokerNode>> BrokerNode::Create(const BrokerConfi
   RETURN_IF_ERROR(node->shards_.Open(node->ShardContext(), node->environment_.shards,
                                      node->environment_.release));
   const std::vector<std::string>& voters = node->shards_.controllers();
-  if (!voters.empty()) node->active_controller_->SetLearned(voters);
+  if (!voters.empty()) node->SetVoters(voters);
+  node->forwarder_.SetHistory(SerializeHistory(node->shards_.history(), node->image()));
   // An administrator can use the broker before it has metadata, but not with a revoked certificate.
   SecurityMetadata stored;
   stored.revocations.Edit() = node->shards_.loaded_revocations();
@@ -117,9 +102,9 @@ BrokerNode::BrokerNode(const BrokerConfig& config, ClusterId cluster_id, Environ
       executor_(environment_.executor),
       gate_(CHECK_NOTNULL(environment_.gate)),
       active_controller_(std::make_shared<EndpointChooser>(EndpointTexts(config.controllers))),
-      controllers_(
-          ControllerCaller(executor_, kForwardAttemptTimeout,
-                           [this] { return SerializeHistory(shards_.history(), image()); })),
+      forwarder_(
+          cluster_id, active_controller_->endpoints(), environment_.transport,
+          environment_.forward_executor != nullptr ? *environment_.forward_executor : executor_),
       own_requests_(
           ControllerCaller(executor_, kAttemptTimeout,
                            [this] { return SerializeHistory(image().history(), image()); })),
@@ -140,13 +125,8 @@ BrokerNode::BrokerNode(const BrokerConfig& config, ClusterId cluster_id, Environ
       unreachable_(std::bind_front(&BrokerNode::Probe, this)),
       contact_service_(config.broker_id, metadata_.image(), ContactEvents(), environment_.transport,
                        executor_),
-      auto_creator_(config.default_partitions, [this](v1::CreateTopicsRequest request,
-                                                      const RequestContext& caller,
-                                                      TopicAutoCreator::Done done) {
-        controllers_->Call<v1::CreateTopicsRequest, v1::CreateTopicsResponse>(
-            admin_methods::kCreateTopics, std::move(request), Repeatable::kYes,
-            executor_.clock().Now() + kForwardTimeout, std::move(done), SerializeCaller(caller));
-      }) {
+      auto_creator_(config.default_partitions,
+                    std::bind_front(&BrokerNode::CreateTopicsFor, this)) {
   gate_->policy().SetOutdated(
       MakeError(v1::NOT_READY, "this broker has not received the users and ACLs yet; try again"));
 }
@@ -175,8 +155,8 @@ BucketService::Environment BrokerNode::BucketEnvironment() const {
                                            : RealBucketOpener(config_.bucket),
           .transport = environment_.transport,
           .random = environment_.random.Fork("bucket"),
-          .controllers = std::bind_front(&BrokerNode::CallerWithImage, this, kForwardAttemptTimeout,
-                                         std::ref(executor))};
+          .controllers = std::bind_front(&BrokerNode::CallerWithImage, this,
+                                         kBackgroundAttemptTimeout, std::ref(executor))};
 }
 
 std::unique_ptr<LinkService> BrokerNode::MakeLinkService() const {
@@ -194,12 +174,13 @@ std::unique_ptr<LinkService> BrokerNode::MakeLinkService() const {
           .network = environment_.source_network,
           .files = LoginFiles(std::move(directories), environment_.write_secret, executor),
           .random = environment_.random.Fork("links"),
-          .controllers = std::bind_front(&BrokerNode::CallerWithImage, this, kForwardAttemptTimeout,
-                                         std::ref(executor))});
+          .controllers = std::bind_front(&BrokerNode::CallerWithImage, this,
+                                         kBackgroundAttemptTimeout, std::ref(executor))});
 }
 
 void BrokerNode::AddMetrics(MetricSamples& samples) const {
   AddSessionMetrics(serving_, image().position().index, samples);
+  AddCoordinatorMemory(coordinator_memory_, samples);
   if (const auto report = bucket_.Report()) AddBucketMetrics(*report, samples);
   AddLinkMetrics(image().links(), links_->Report(), samples);
 }
@@ -211,7 +192,8 @@ Shard::Context BrokerNode::ShardContext() {
           .random = environment_.random.Fork("shards"),
           .controllers = std::bind_front(&BrokerNode::CallerWithImage, this, kAttemptTimeout),
           .bucket = bucket_,
-          .sources = links_->access()};
+          .sources = links_->access(),
+          .coordinator_memory = coordinator_memory_};
 }
 
 ShardSet::Events BrokerNode::ShardEvents() {
@@ -239,7 +221,7 @@ ContactService::Events BrokerNode::ContactEvents() {
 BrokerNode::~BrokerNode() = default;
 
 void BrokerNode::AddMethods(MethodTable& table) {
-  gate_->request_memory().SetLimit(config_.request_memory_bytes);
+  SetMemoryLimits(config_);
   CHECK(&table.gate() == gate_.get()) << "the table must have the gate of the node";
   gate_->StartCountingClients();
   AddAdminMethods(table);
@@ -277,7 +259,10 @@ absl::StatusOr<v1::GetMetadataResponse> BrokerNode::GetMetadata(
     return MakeError(v1::NOT_READY, "this broker has not received the metadata yet; " +
                                         (fenced_reason_.empty() ? "try again" : fenced_reason_));
   }
-  v1::GetMetadataResponse response = ClusterMetadata(image(), request, contact_, caller.listener);
+  v1::GetMetadataResponse response =
+      ClusterMetadata(image(), request, contact_, caller.listener, [&](const std::string& topic) {
+        return caller.guard->Allows(v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_TOPIC, topic);
+      });
   const bool creates_unknown = request.allow_auto_creation() && auto_creates_topics_;
   HideTopics(image(), request, creates_unknown, *caller.guard, response);
   if (creates_unknown) auto_creator_.CreateUnknown(response, caller);
@@ -371,32 +356,24 @@ absl::Status BrokerNode::CheckCluster(const std::string& bytes) const {
                    cluster_id_.ToString(), ", but the request is for another cluster"));
 }
 
-void BrokerNode::Forward(MethodTable& table, const AnyMethod& method) {
-  const Repeatable repeatable =
-      MethodRule(method.name).route().repeatable() ? Repeatable::kYes : Repeatable::kNo;
-  table.AnyUnary(
-      method, executor_,
-      [this, method, repeatable](AnyMessage request, RequestContext context, AnyResponder respond) {
-        if (absl::Status ours = CheckCluster(request.cluster_id()); !ours.ok()) {
-          return respond(ours);
-        }
-        const MonotonicTime deadline =
-            std::min(context.deadline - kForwardMargin, executor_.clock().Now() + kForwardTimeout);
-        controllers_->CallAny(
-            method, std::move(request), repeatable, deadline,
-            [respond = std::move(respond),
-             listener = context.listener](absl::StatusOr<AnyMessage> response) mutable {
-              auto* cluster = response.ok() ? response->As<v1::DescribeClusterResponse>() : nullptr;
-              if (cluster != nullptr) UseListener(listener, *cluster);
-              respond(std::move(response));
-            },
-            SerializeCaller(context));
-      },
-      MethodTable::CheckedBy::kController);
+void BrokerNode::CreateTopicsFor(v1::CreateTopicsRequest request, RequestContext client,
+                                 const TopicAutoCreator::Done& done) {
+  // The client does not wait for the result.
+  client.deadline = MonotonicTime::Never();
+  forwarder_.Forward(
+      admin_methods::kCreateTopics, AnyMessage::Of(std::move(request)), Repeatable::kYes, client,
+      [this, done](absl::StatusOr<AnyMessage> response) {
+        executor_.Post(std::bind_front(done, TakeResponse<v1::CreateTopicsResponse>(response)));
+      });
+}
+
+void BrokerNode::SetVoters(const std::vector<std::string>& voters) {
+  active_controller_->SetLearned(voters);
+  forwarder_.controllers().SetLearned(voters);
 }
 
 void BrokerNode::AddAdminMethods(MethodTable& table) {
-  routes::ToActiveController([&](const AnyMethod& method) { Forward(table, method); });
+  forwarder_.AddMethods(table, std::bind_front(&BrokerNode::CheckCluster, this));
   produce_statistics_ = {table.StatisticsOf(produce_methods::kProduceWithPayloads.name),
                          table.StatisticsOf(produce_methods::kProduceStreamWithPayloads.name)};
   table.Unary(admin_methods::kDescribeBroker, executor_,
@@ -450,6 +427,7 @@ void BrokerNode::DescribeSelf(const v1::DescribeBrokerRequest& request, Permissi
     for (auto& report : links_->Report()) {
       if (sees_state) *response.add_links() = std::move(report);
     }
+    if (sees_state) coordinator_memory_.AddFindings(response);
     if (sees_state && request.with_traffic()) AddProduceDurations(produce_statistics_, response);
     AddConfiguration(config_, request.with_settings(), response);
     if (request.with_settings()) AddDynamicSettings(image(), config_.broker_id, response);
@@ -485,7 +463,7 @@ void BrokerNode::OnOtherHistory(const std::string& why) {
 }
 
 void BrokerNode::OnVoters() {
-  active_controller_->SetLearned(metadata_.voters());
+  SetVoters(metadata_.voters());
   shards_.StoreMetadata(metadata_.voters());
 }
 
@@ -494,6 +472,7 @@ void BrokerNode::OnMetadata(const MetadataDelta& delta) {
       !supported.ok())
     return Fail(supported);
   shards_.StoreMetadata(metadata_.voters());
+  forwarder_.SetHistory(SerializeHistory(shards_.history(), image()));
   addresses_.Update(image());
   gate_->policy().Publish(has_caught_up_ ? image().security()
                                          : image().security().OnlyRevocations());
@@ -536,10 +515,16 @@ void BrokerNode::FollowSettings() {
   const BrokerConfig config = WithLiveSettings(config_, applied_settings_);
   auto_creates_topics_ = config.auto_create_topics;
   auto_creator_.SetPartitions(config.default_partitions);
-  gate_->request_memory().SetLimit(config.request_memory_bytes);
+  SetMemoryLimits(config);
   shards_.SetConfig(config);
   bucket_.SetConfig(config.bucket);
   if (environment_.on_config) environment_.on_config(config);
+}
+
+void BrokerNode::SetMemoryLimits(const BrokerConfig& config) {
+  gate_->SetMemoryLimits(config.request_memory_bytes);
+  coordinator_memory_.stored.SetLimit(config.coordinator_stored_bytes);
+  coordinator_memory_.active.SetLimit(config.coordinator_active_bytes);
 }
 
 void BrokerNode::UpdateBrokerEpoch() {
@@ -557,6 +542,7 @@ void BrokerNode::UpdateBrokerEpoch() {
 }
 
 void BrokerNode::OnHeartbeatReply(const v1::BrokerHeartbeatReply& reply) {
+  forwarder_.controllers().SwitchTo(session_->endpoint());
   metadata_.SetActiveCommitIndex(LogIndex(reply.commit_index()));
   if (reply.fenced() && reply.fenced_reason() != fenced_reason_) {
     LOG(INFO) << "this broker is not active: " << reply.fenced_reason();

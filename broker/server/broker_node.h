@@ -16,9 +16,11 @@
 #include "broker/server/contact/contact_service.h"
 #include "broker/server/contact/metadata_confirmations.h"
 #include "broker/server/controller_session.h"
+#include "broker/server/coordinators/coordinator_memory.h"
 #include "broker/server/links/login_files.h"
 #include "broker/server/metadata_follower.h"
 #include "broker/server/metrics/broker_metrics.h"
+#include "broker/server/request_forwarder.h"
 #include "broker/server/services/cluster_metadata.h"
 #include "broker/server/services/producer_ids.h"
 #include "broker/server/services/topic_auto_creator.h"
@@ -76,6 +78,8 @@ class BrokerNode {
     // If it is nullptr, links cannot reach their sources.
     link::SourceNetwork* source_network = nullptr;
     SecretWriter write_secret = WriteSecretFile;
+    // Forwards the requests of clients to the controllers; nullptr: `executor` does.
+    Executor* forward_executor = nullptr;
   };
 
   // Opens the data directories. Returns the error of the first one if none can be used.
@@ -124,8 +128,11 @@ class BrokerNode {
   // Returns INCONSISTENT_CLUSTER_ID if a request is for another cluster. Requests without a cluster
   // id are always accepted.
   absl::Status CheckCluster(const std::string& bytes) const;
-  // Adds a method that forwards the requests of clients to the active controller.
-  void Forward(MethodTable& table, const AnyMethod& method);
+  // Implements TopicAutoCreator::Forward.
+  void CreateTopicsFor(v1::CreateTopicsRequest request, RequestContext client,
+                       const TopicAutoCreator::Done& done);
+  void SetVoters(const std::vector<std::string>& voters);
+  void SetMemoryLimits(const BrokerConfig& config);
 
   // `history` returns Caller.broker_history, and is called on `executor`.
   std::unique_ptr<FailoverCaller> ControllerCaller(Executor& executor, Duration attempt_timeout,
@@ -172,16 +179,15 @@ class BrokerNode {
   Environment environment_;
   Executor& executor_;
   const std::shared_ptr<security::NodeGate> gate_;
-  // Knows which controller is active. The session and all requests that need the active controller
+  // Knows which controller is active. The session and the broker's own requests
   // share it. `metadata_` does not use it, because it may watch any controller.
   const std::shared_ptr<EndpointChooser> active_controller_;
-  // These callers send requests to the active controller. One forwards the requests of clients, and
-  // the other sends those of the broker itself.
-  const std::unique_ptr<FailoverCaller> controllers_;
+  RequestForwarder forwarder_;
   const std::unique_ptr<FailoverCaller> own_requests_;
   MetadataFollower metadata_;
   BucketService bucket_;
   const std::unique_ptr<LinkService> links_;
+  CoordinatorMemory coordinator_memory_;
   ShardSet shards_;
   ProducerIds producer_ids_;
   UnreachableBrokers unreachable_;

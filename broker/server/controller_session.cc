@@ -21,6 +21,14 @@ bool IsRegistrationInvalid(v1::ErrorCode code) {
   return code == v1::STALE_BROKER_EPOCH || code == v1::BROKER_ID_NOT_REGISTERED;
 }
 
+// Returns true if the active controller has decided that this broker must not run. Controllers up
+// to version 0.4.0 send no cause. No transport reports their two codes.
+bool IsVerdict(const absl::Status& status) {
+  const v1::ErrorCode code = ErrorCodeOf(status);
+  return CauseOf(status) == v1::Error::BROKER_REFUSED || code == v1::POLICY_VIOLATION ||
+         code == v1::DUPLICATE_BROKER_REGISTRATION;
+}
+
 }  // namespace
 
 ControllerSession::ControllerSession(Options options, Events events, EndpointChooser& controllers,
@@ -131,18 +139,17 @@ void ControllerSession::OnClosed(absl::Status status) {
     LOG(WARNING) << "the registration of this broker is no longer valid, so it registers again: "
                  << Describe(status);
     epoch_.reset();
-  } else if (IsFinal(status)) {
-    stream_.Close();
-    return events_.on_refused(status);
   }
   HandleFailure(status);
 }
 
 bool ControllerSession::IsFinal(const absl::Status& status) {
+  if (IsVerdict(status)) return true;
   // A secured node of another cluster refuses the certificate before it reads the request.
   const v1::ErrorCode code = ErrorCodeOf(status);
-  if (code != v1::INCONSISTENT_CLUSTER_ID && code != v1::AUTHENTICATION_FAILED)
-    return !IsRetriable(status);
+  if (code != v1::INCONSISTENT_CLUSTER_ID && code != v1::AUTHENTICATION_FAILED &&
+      code != v1::CLUSTER_AUTHORIZATION_FAILED)
+    return false;
   // A node of another cluster may now use the address of a controller that has stopped. If all
   // addresses belong to another cluster, the configuration of this broker is wrong.
   foreign_endpoints_.insert(endpoint_);

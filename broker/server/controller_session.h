@@ -89,7 +89,7 @@ class ControllerSession : private SessionStream::Handler {
   void OnMayOpen() override;
   void OnMessage(v1::BrokerHeartbeatReply reply) override;
   void OnClosed(absl::Status status) override;
-  // Returns true if a retry cannot succeed at any controller.
+  // Returns true if the answer to a registration shows that no retry can succeed.
   bool IsFinal(const absl::Status& status);
   // Chooses the controller for the next attempt, and starts the pause before it.
   void HandleFailure(const absl::Status& why);

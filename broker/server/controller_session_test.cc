@@ -169,14 +169,28 @@ TEST_F(ControllerSessionTest, AFinalErrorEndsTheAttempts) {
   EXPECT_TRUE(c2_.registrations.empty());
 }
 
-TEST_F(ControllerSessionTest, AFinalErrorOnTheStreamEndsTheAttempts) {
+TEST_F(ControllerSessionTest, NoErrorOfTheTransportEndsTheAttempts) {
   session_->Start();
   scheduler_.RunFor(Duration::Seconds(1));
-  c1_.session.Finish(MakeError(v1::INVALID_REQUEST, "refused by the test"));
-  scheduler_.RunFor(Duration::Seconds(5));
-  ASSERT_TRUE(refused_);
-  EXPECT_EQ(c1_.session.opened, 1);
-  EXPECT_EQ(c2_.session.opened, 0);
+  for (int code = 1; code <= static_cast<int>(absl::StatusCode::kUnauthenticated); ++code) {
+    c1_.session.Finish(absl::Status(static_cast<absl::StatusCode>(code), "broken by the test"));
+    // After a timeout, the broker tries the next endpoint. This leads it back.
+    controllers_.SetLearned({c1_.endpoint, c1_.endpoint});
+    scheduler_.RunFor(Duration::Seconds(5));
+    EXPECT_EQ(c1_.session.opened, code + 1);
+  }
+  EXPECT_FALSE(refused_);
+}
+
+TEST_F(ControllerSessionTest, ARegistrationFailsForGoodOnlyByAVerdict) {
+  const absl::Status error = MakeError(v1::UNSUPPORTED_VERSION, "refused by the test");
+  c1_.error = c2_.error = c3_.error = error;
+  session_->Start();
+  scheduler_.RunFor(Duration::Seconds(10));
+  EXPECT_FALSE(refused_);
+  c2_.error = WithCause(error, v1::Error::BROKER_REFUSED);
+  scheduler_.RunFor(Duration::Seconds(10));
+  EXPECT_TRUE(refused_);
 }
 
 TEST_F(ControllerSessionTest, SkipsAnAddressThatBelongsToAnotherCluster) {

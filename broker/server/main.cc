@@ -200,7 +200,8 @@ absl::Status Run(const Settings& settings, const TerminationSignals& signals) {
            },
        .bucket_executor = &threads.bucket(),
        .link_executor = &threads.links(),
-       .source_network = &sources});
+       .source_network = &sources,
+       .forward_executor = &threads.forwarding()});
   if (!created.ok()) return created.status();
   BrokerNode& node = **created;
   MethodTable methods(guard->gate());

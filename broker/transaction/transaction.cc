@@ -65,6 +65,7 @@ coordinator::Record RecordOf(const std::string& transactional_id, const Transact
   value.set_metadata_index(static_cast<int64_t>(transaction.metadata_index.value()));
   value.set_started_unix_ms(transaction.started_at.unix_millis());
   value.set_changed_unix_ms(transaction.changed_at.unix_millis());
+  value.set_owner(transaction.owner);
   return {TombstoneOf(transactional_id).key, value.SerializeAsString()};
 }
 
@@ -99,6 +100,7 @@ absl::StatusOr<Transaction> ParseValue(std::string_view bytes) {
   transaction.metadata_index = LogIndex(static_cast<uint64_t>(value.metadata_index()));
   transaction.started_at = WallTime::FromUnixMillis(value.started_unix_ms());
   transaction.changed_at = WallTime::FromUnixMillis(value.changed_unix_ms());
+  transaction.owner = value.owner();
   return transaction;
 }
 
@@ -109,6 +111,15 @@ absl::Status CheckLevelForTransactions(FeatureLevel level) {
       absl::StrCat("transactions need feature level ", kTransactionLevel,
                    ", but the cluster has level ", level,
                    ". Install the new version on all nodes, and run 'conclave cluster upgrade'"));
+}
+
+absl::Status SetOwner(coordinator::Record& record, const std::string& owner) {
+  if (!record.value) return absl::OkStatus();
+  v1::TransactionRecordValue value;
+  if (!value.ParseFromString(*record.value)) return Damaged();
+  value.set_owner(owner);
+  record.value = value.SerializeAsString();
+  return absl::OkStatus();
 }
 
 absl::Status AdmitRecord(const coordinator::Record& record, FeatureLevel level) {

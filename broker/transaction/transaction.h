@@ -39,6 +39,7 @@ struct Transaction {
   LogIndex metadata_index;
   WallTime started_at;
   WallTime changed_at;
+  std::string owner = {};
 
   bool IsOngoing() const { return state == v1::TRANSACTION_STATE_ONGOING; }
   // Returns true if the outcome is decided, but markers may be missing.
@@ -62,6 +63,8 @@ absl::StatusOr<Transaction> ParseValue(std::string_view bytes);
 // Returns UNSUPPORTED_VERSION unless a cluster with this feature level has transactions.
 absl::Status CheckLevelForTransactions(FeatureLevel level);
 
+// Sets the owner in a record, unless it is a tombstone. This needs kOwnerLevel.
+absl::Status SetOwner(coordinator::Record& record, const std::string& owner);
 // Every record passes this function before it is appended to the log of a cluster with the feature
 // level `level`. Returns the errors of CheckLevel().
 absl::Status AdmitRecord(const coordinator::Record& record, FeatureLevel level);

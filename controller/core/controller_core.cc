@@ -184,10 +184,13 @@ absl::StatusOr<Change<v1::RegisterBrokerResponse>> ControllerCore::RegisterBroke
       other_histories_.emplace(broker, status.message());
     return status;
   }
-  ASSIGN_OR_RETURN(auto change,
-                   controller::RegisterBroker(speculative_, sessions_, reports_, request, now));
-  RETURN_IF_ERROR(RequireStoredLevel(speculative_, request, initial_level_, now, change.batches));
-  return change;
+  auto change = controller::RegisterBroker(speculative_, sessions_, reports_, request, now);
+  const absl::Status accepted =
+      change.ok() ? RequireStoredLevel(speculative_, request, initial_level_, now, change->batches)
+                  : change.status();
+  if (accepted.ok()) return change;
+  if (IsRetriable(accepted) || CauseOf(accepted) != v1::Error::CAUSE_UNSPECIFIED) return accepted;
+  return WithCause(accepted, v1::Error::BROKER_REFUSED);
 }
 
 absl::StatusOr<Change<NoResponse>> ControllerCore::UnregisterBroker(BrokerId broker, Now now) {

@@ -87,8 +87,12 @@ void AddAdminMethods(MethodRegistrar& methods, ControllerCore& core) {
   methods.AddChange(admin_methods::kElectLeaders, [&core](const auto& request, Now now) {
     return core.ElectLeaders(request, now);
   });
-  methods.AddRead(admin_methods::kDescribeTopics, [&core](const auto& request) {
-    return DescribeTopics(core.committed(), request, core.reports());
+  methods.AddRead(admin_methods::kDescribeTopics, [&core](const auto& request,
+                                                          Permissions& client) {
+    return DescribeTopics(core.committed(), request, core.reports(), [&](const std::string& name) {
+      return client.Allows(v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_TOPIC, name) ||
+             client.Allows(v1::ACL_OPERATION_DESCRIBE_CONFIGS, v1::RESOURCE_TYPE_TOPIC, name);
+    });
   });
   methods.AddRead(admin_methods::kDescribeCluster,
                   [&core](const auto&) { return DescribeCluster(core.committed()); });

@@ -50,12 +50,12 @@ class MethodRegistrar {
         const Screened<Response> screened =
             ScreenTopics(leader.core().speculative(), permissions, request);
         absl::StatusOr<Change<Response>> change = Change<Response>();
-        if (!screened.denies_all) change = Invoke(handle, request, leader.Now(), permissions);
+        if (!screened.denies_all) change = Invoke(handle, permissions, request, leader.Now());
         if (change.ok() && screened.add_denials) screened.add_denials(change->response);
         return ToAnyChange(std::move(change));
       } else {
         absl::StatusOr<Change<Response>> change =
-            Invoke(handle, request, leader.Now(), permissions);
+            Invoke(handle, permissions, request, leader.Now());
         if constexpr (requires { HideNamedTopics(permissions, change->response); }) {
           if (change.ok()) HideNamedTopics(permissions, change->response);
         }
@@ -66,7 +66,8 @@ class MethodRegistrar {
 
   // Adds a method that reads committed metadata. The controller answers only after a majority has
   // confirmed that it is still the leader, so the answer is never outdated.
-  // `read` takes the request, and returns an absl::StatusOr<Response>.
+  // `read` takes the request and optionally the client's Permissions, and returns an
+  // absl::StatusOr<Response>.
   template <class Request, class Response, class Read>
   void AddRead(const Method<Request, Response>& method, Read read) {
     constexpr bool kChecksItems =
@@ -77,7 +78,7 @@ class MethodRegistrar {
     AddAnyRead(method,
                [read](AnyMessage message, Permissions& permissions) -> absl::StatusOr<AnyMessage> {
                  const Request request = message.Take<Request>();
-                 absl::StatusOr<Response> response = read(request);
+                 absl::StatusOr<Response> response = Invoke(read, permissions, request);
                  if (!response.ok()) return response.status();
                  if constexpr (kChecksItems) HideTopics(permissions, request, *response);
                  return AnyMessage::Of(*std::move(response));
@@ -97,13 +98,13 @@ class MethodRegistrar {
   }
 
  private:
-  template <class Handle, class Request>
-  static auto Invoke(const Handle& handle, const Request& request, Now now,
-                     Permissions& permissions) {
-    if constexpr (std::is_invocable_v<Handle, const Request&, Now, Permissions&>) {
-      return handle(request, now, permissions);
+  template <class Handle, class... Arguments>
+  static auto Invoke(const Handle& handle, Permissions& permissions,
+                     const Arguments&... arguments) {
+    if constexpr (std::is_invocable_v<Handle, const Arguments&..., Permissions&>) {
+      return handle(arguments..., permissions);
     } else {
-      return handle(request, now);
+      return handle(arguments...);
     }
   }
 

@@ -66,11 +66,6 @@ absl::Status ClassicCoordinator::TryJoin(RequestId request, const v1::JoinGroupR
     MaybeConvertToClassic(join.group(), now);
     return absl::OkStatus();
   }
-  if (!groups_.contains(join.group()) && groups_.size() >= config.max_classic_groups) {
-    return MakeError(v1::OVERLOADED,
-                     absl::StrCat("this coordinator has ", groups_.size(),
-                                  " active classic groups, which is the maximum; retry later"));
-  }
   runtime_.Hold(request);
   const absl::Status joined =
       Load(join.group(), now).Join(request, join, std::move(member), new_id, now.mono);

@@ -69,6 +69,8 @@ class ClassicGroup {
   // Returns generation(), but with the next number for each member whose JoinGroup waits. Such a
   // member has given up partitions, and its late commits must not overwrite those of a new owner.
   ClassicGeneration GenerationToConvert() const;
+  // The number of clients that have got a member id, but have not joined with it yet.
+  size_t pending_members() const { return pending_ids_.size(); }
   // Returns true if the stored generation contains everything that this object knows.
   bool IsIdle() const { return state_ == State::kEmpty && pending_ids_.empty(); }
 

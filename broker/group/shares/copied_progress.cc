@@ -41,27 +41,6 @@ CopiedStarts ChangedStarts(const GroupRuntime& runtime, const v1::CopyOffsetsReq
   return starts;
 }
 
-// Copied groups never expire, so a source could otherwise keep all other share groups from
-// starting.
-absl::Status CheckRoomForCopies(const GroupRuntime& runtime, const std::string& name,
-                                size_t added) {
-  if (added == 0) return absl::OkStatus();
-  size_t other_groups = 0;
-  size_t partitions = added;
-  for (const auto& [other, group] : runtime.speculative().groups()) {
-    if (!group.share) continue;
-    other_groups += other != name;
-    partitions += group.share->partitions.size();
-  }
-  if (other_groups < runtime.config().max_share_groups / 2 &&
-      partitions <= runtime.config().max_share_partitions / 2)
-    return absl::OkStatus();
-  return MakeError(
-      v1::POLICY_VIOLATION,
-      "the group's coordinator has used half of its room for share groups, and keeps the rest free "
-      "of copies. Delete some share groups, and select fewer with --groups");
-}
-
 void PutCopiedStart(RecordWriter& writer, const TopicView& topics, const std::string& group,
                     const PartitionId& id, Offset start) {
   const StoredProgress* stored = writer.image().FindProgress(group, id);
@@ -103,11 +82,8 @@ void StoreCopiedProgress(GroupRuntime& runtime, const PresentMembers& members, R
     CutTruncatedProgress(runtime, group, PartitionIdIn(asked), now);
   const bool has_members = members.Count(group) > 0;
   const CopiedStarts starts = has_members ? CopiedStarts() : ChangedStarts(runtime, copy);
-  const auto added = std::ranges::count_if(starts, [&](const auto& start) {
-    return runtime.speculative().FindProgress(group, start.first) == nullptr;
-  });
-  absl::Status allowed = AdmitShareGroup(runtime, members, group, v1::INCONSISTENT_GROUP_PROTOCOL);
-  allowed.Update(CheckRoomForCopies(runtime, group, static_cast<size_t>(added)));
+  const absl::Status allowed =
+      AdmitShareGroup(runtime, members, group, v1::INCONSISTENT_GROUP_PROTOCOL);
   if (!allowed.ok()) return runtime.Refuse(request, allowed);
 
   RecordWriter writer = runtime.NewWriter(now);

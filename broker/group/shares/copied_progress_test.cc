@@ -77,26 +77,6 @@ TEST_F(CopiedProgressTest, APartitionWithoutACopiedOffsetStartsAtItsFirstRecord)
   EXPECT_TRUE(Claim(1, std::nullopt, /*partition=*/1).is_new_partition());
 }
 
-TEST_F(CopiedProgressTest, LeavesRoomForTheGroupsOfThisCluster) {
-  coordinator->SetConfig({.max_share_groups = 2});
-  EXPECT_EQ(Copy(3, 0), 3);
-  group_ = "other";
-  Copy(3, 0);
-  EXPECT_EQ(code(), v1::POLICY_VIOLATION);
-  EXPECT_EQ(Reset(0), v1::NONE);
-}
-
-TEST_F(CopiedProgressTest, ANewCoordinatorAtTheLimitOfPartitionsUpdatesOnlyExistingCopies) {
-  EXPECT_EQ(Copy(3, 0), 3);
-  FailOver();
-  coordinator->SetConfig({.max_share_partitions = 2});
-  EXPECT_EQ(Copy(5, 3), 5);
-  group_ = "other";
-  Copy(3, 0);
-  EXPECT_EQ(code(), v1::POLICY_VIOLATION);
-  EXPECT_EQ(Reset(0), v1::NONE);
-}
-
 TEST_F(CopiedProgressTest, LeavesAConsumerGroupWithTheSameNameAlone) {
   Commit("g", "", -1, P("t", 0), 1);
   Copy(3, 0);

@@ -95,7 +95,6 @@ absl::StatusOr<v1::ClaimShareProgressResponse> ProgressStore::TryClaim(
   if (stored == nullptr) {
     response.set_is_new_partition(id.index.value() >= origin.initial_partitions);
     if (!claim.has_start()) return response;
-    RETURN_IF_ERROR(CheckRoomForProgress(runtime_, 1));
   }
   share::Progress head =
       stored != nullptr ? stored->Head() : share::Progress{.end = share::FromProto(claim.start())};

@@ -1,7 +1,5 @@
 #include "broker/group/shares/share_checks.h"
 
-#include <algorithm>
-
 #include "absl/strings/str_cat.h"
 #include "broker/group/image.h"
 #include "broker/group/names.h"
@@ -42,35 +40,7 @@ absl::Status AdmitShareGroup(const GroupRuntime& runtime, const PresentMembers& 
                                               " is a consumer group, not a share group. Choose "
                                               "another name, or delete the group first"));
   }
-  const auto count = std::ranges::count_if(
-      image.groups(), [](const auto& entry) { return entry.second.share.has_value(); });
-  if (static_cast<size_t>(count) < runtime.config().max_share_groups) return absl::OkStatus();
-  return MakeError(
-      v1::POLICY_VIOLATION,
-      absl::StrCat(
-          "cannot create share group ", name, ": its coordinator has ", count,
-          " share groups, which is the limit. Remove unused ones with 'conclave group delete'"));
-}
-
-absl::Status CheckRoomForProgress(const GroupRuntime& runtime, size_t count) {
-  if (count == 0) return absl::OkStatus();
-  size_t partitions = 0;
-  size_t ranges = 0;
-  for (const auto& [name, group] : runtime.speculative().groups()) {
-    if (!group.share) continue;
-    partitions += group.share->partitions.size();
-    ranges += group.share->ranges;
-  }
-  const auto& config = runtime.config();
-  if (partitions + count <= config.max_share_partitions && ranges < config.max_share_ranges)
-    return absl::OkStatus();
-  return MakeError(
-      v1::POLICY_VIOLATION,
-      absl::StrCat("the share group cannot start in further partitions. Its coordinator stores the "
-                   "progress in ",
-                   partitions, " partitions (limit: ", config.max_share_partitions, "), with ",
-                   ranges, " ranges of unfinished records (limit: ", config.max_share_ranges,
-                   "). Remove unused share groups with 'conclave group delete'"));
+  return absl::OkStatus();
 }
 
 absl::Status CheckPartitionExists(const TopicView& topics, const PartitionId& id) {

@@ -24,12 +24,9 @@ absl::Status CheckIsNoShareGroup(const GroupRuntime& runtime, const std::string&
 absl::Status CheckShareGroupExists(const GroupRuntime& runtime, const std::string& name);
 
 // Returns OK if the share group exists or may be created. Other errors: INVALID_GROUP_ID,
-// UNSUPPORTED_VERSION if the feature level is too low, and POLICY_VIOLATION for too many groups.
+// and UNSUPPORTED_VERSION if the feature level is too low.
 absl::Status AdmitShareGroup(const GroupRuntime& runtime, const PresentMembers& members,
                              const std::string& name, v1::ErrorCode wrong_type);
-
-// Returns POLICY_VIOLATION unless the coordinator has room for progress in `count` more partitions.
-absl::Status CheckRoomForProgress(const GroupRuntime& runtime, size_t count);
 
 // Returns UNKNOWN_TOPIC_OR_PARTITION if the partition does not exist, or its topic is deleted.
 absl::Status CheckPartitionExists(const TopicView& topics, const PartitionId& id);

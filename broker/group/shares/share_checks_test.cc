@@ -36,26 +36,12 @@ TEST_F(ShareChecksTest, ShareGroupsNeedTheirFeatureLevel) {
   EXPECT_EQ(Reset(0), v1::UNSUPPORTED_VERSION);
 }
 
-TEST_F(ShareChecksTest, LimitsRefuseOnlyWhatIsNew) {
-  coordinator->SetConfig(
-      {.max_members_per_group = 1, .max_share_groups = 1, .max_share_partitions = 1});
-  EXPECT_EQ(Reset(0), v1::NONE);
-  EXPECT_EQ(Reset(0, 1), v1::POLICY_VIOLATION);
-  EXPECT_EQ(Reset(1), v1::NONE);
+TEST_F(ShareChecksTest, AFullGroupRefusesOnlyNewMembers) {
+  coordinator->SetConfig({.max_members_per_group = 1});
   for (const std::string member : {"a", "a", "b"}) {
     Heartbeat(member, 0);
     EXPECT_EQ(code(), member == "a" ? v1::NONE : v1::GROUP_MAX_SIZE_REACHED);
   }
-  group_ = "other";
-  Heartbeat("a", 0);
-  EXPECT_EQ(code(), v1::POLICY_VIOLATION);
-
-  group_ = "g";
-  coordinator->SetConfig({.max_share_ranges = 1});
-  Claim(0);
-  EXPECT_EQ(Store(1, 9, {{0, {Range(1, 2), Range(3, 4)}}}), v1::NONE);
-  Claim(0, 0, 1);
-  EXPECT_EQ(code(), v1::POLICY_VIOLATION);
 }
 
 }  // namespace

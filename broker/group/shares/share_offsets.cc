@@ -64,7 +64,6 @@ absl::StatusOr<v1::ResetShareOffsetsResponse> ShareOffsets::TryReset(
   RETURN_IF_ERROR(CheckChange(group, reset.offsets_size()));
   v1::ResetShareOffsetsResponse response;
   std::map<PartitionId, share::LogPosition> starts;
-  size_t added = 0;
   for (const v1::OffsetCommit& asked : reset.offsets()) {
     const auto id = PartitionToReset(runtime_.topics(), asked);
     v1::OffsetCommitResult& result = *response.add_offsets();
@@ -76,9 +75,7 @@ absl::StatusOr<v1::ResetShareOffsetsResponse> ShareOffsets::TryReset(
       continue;
     }
     starts[*id] = {Offset(asked.offset()), LeaderEpochOf(asked)};
-    if (runtime_.speculative().FindProgress(group, *id) == nullptr) ++added;
   }
-  RETURN_IF_ERROR(CheckRoomForProgress(runtime_, added));
   WriteStarts(group, starts, now);
   return response;
 }

@@ -195,7 +195,7 @@ absl::Status KafkaConnection::FinishFirst() {
     stream_->MarkLoggedIn();
   running_bytes_ -= exchange.request_bytes();
   running_.pop_front();
-  return absl::OkStatus();
+  return state_.CountMemory();
 }
 
 bool KafkaConnection::MayStart(const Arrived& request) const {

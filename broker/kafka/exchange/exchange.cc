@@ -7,6 +7,16 @@
 
 namespace conclave::kafka {
 
+absl::Status ConnectionState::CountMemory() {
+  // Only whole steps count. The limit for the number of connections covers the rest.
+  constexpr size_t kStepBytes = 32 << 10;
+  const size_t bytes = share_session_bytes + first_batches.EstimatedBytes() +
+                       refused_batches.EstimatedBytes() + used_partitions.EstimatedBytes();
+  if (!memory && bytes < kStepBytes) return absl::OkStatus();
+  if (!memory) memory.emplace(environment.methods.gate().session_memory(), access.client());
+  return memory->Resize(bytes - bytes % kStepBytes);
+}
+
 void Exchange::CallAny(const char* method, AnyMessage request, Duration timeout,
                        AnyResponder::Done done) {
   Executor& executor = environment().executor;
@@ -15,7 +25,9 @@ void Exchange::CallAny(const char* method, AnyMessage request, Duration timeout,
   AnyResponder respond([&executor, done = std::move(done),
                         memory = memory_](absl::StatusOr<AnyMessage> response) mutable {
     const LendingScope lending(executor);
-    executor.Post([done = std::move(done), response = std::move(response)]() mutable {
+    executor.Post([done = std::move(done), memory = std::move(memory),
+                   response = std::move(response)]() mutable {
+      if (response.ok() && response->memory() != nullptr) memory->push_back(response->memory());
       done(std::move(response));
     });
   });
@@ -35,7 +47,7 @@ bool Exchange::ReserveMemory(size_t weight) {
     CloseConnection(memory.status());
     return false;
   }
-  memory_ = *std::move(memory);
+  memory_->push_back(*std::move(memory));
   return true;
 }
 

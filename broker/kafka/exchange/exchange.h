@@ -6,6 +6,7 @@
 #include <memory>
 #include <optional>
 #include <utility>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -25,6 +26,7 @@
 #include "common/network/rpc/method.h"
 #include "common/network/rpc/request_context.h"
 #include "common/network/rpc/responder.h"
+#include "common/network/rpc/session_account.h"
 #include "conclave/v1/errors.pb.h"
 
 namespace conclave::kafka {
@@ -36,17 +38,24 @@ struct ConnectionState {
   ConnectionState(Environment& shared, RequestContext client)
       : environment(shared), access(shared.methods.gate(), std::move(client)), fetches(shared) {}
 
+  // Counts the tables below in the user's share of the memory. After an error, close the
+  // connection.
+  absl::Status CountMemory();
+
   Environment& environment;
   ConnectionAccess access;
   SaslState sasl;
   ConnectionFetches fetches;
   // The first request of a share group creates this.
   std::shared_ptr<ConnectionShareSession> share_session;
+  size_t share_session_bytes = 0;
   FirstBatches first_batches;
   RefusedBatches refused_batches;
   UsedPartitions used_partitions;
   // The id and the epoch of the last producer whose commit has found no open transaction.
   std::pair<int64_t, int32_t> early_commit = {-1, -1};
+  // Only a connection with large tables has this.
+  std::optional<SessionAccount> memory;
 };
 
 // One Kafka request, as its handler sees it. It exists until the handler has returned.
@@ -138,7 +147,9 @@ class Exchange {
   RequestContext context_;
   const int16_t version_;
   const size_t request_bytes_;
-  FairBudget::Reservation memory_;
+  // The memory of the request, and of the responses of its operations.
+  const std::shared_ptr<std::vector<FairBudget::Reservation>> memory_ =
+      std::make_shared<std::vector<FairBudget::Reservation>>();
   ErrorCode first_error_ = ErrorCode::kNone;
   bool has_response_ = true;
   bool runs_alone_ = false;

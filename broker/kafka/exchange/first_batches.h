@@ -36,6 +36,7 @@ class FirstBatches {
   // Reports a batch, and returns the value for v1::ProducePartition::strict_first_sequence.
   bool Sent(const Batch& batch, MonotonicTime now);
   void Answered(const Batch& batch, bool is_stored, MonotonicTime now);
+  size_t EstimatedBytes() const { return firsts_.size() * 80; }
 
  private:
   struct First {

@@ -40,6 +40,7 @@ class RefusedBatches {
     const auto found = until_.find(partition);
     return found != until_.end() && now < found->second;
   }
+  size_t EstimatedBytes() const { return until_.size() * 336; }
 
  private:
   // The batches that the client has sent before it saw the refusal arrive within this time.

@@ -18,6 +18,7 @@ class UsedPartitions {
     const size_t hash = std::hash<std::string>()(topic) + static_cast<size_t>(partition);
     return hashes_.size() < kMaxPartitions && hashes_.insert(hash).second;
   }
+  size_t EstimatedBytes() const { return hashes_.size() * 48; }
 
  private:
   static constexpr size_t kMaxPartitions = 4096;

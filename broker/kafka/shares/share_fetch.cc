@@ -235,6 +235,8 @@ ErrorCode BeginShareRequest(const Request& request, Exchange& exchange,
       return ErrorCode::kInvalidRequest;
     }
   }
+  // The session has each partition in two sets.
+  exchange.connection().share_session_bytes = session->partitions().size() * 128;
   return result;
 }
 

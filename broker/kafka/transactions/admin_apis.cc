@@ -1,14 +1,14 @@
 #include "broker/kafka/transactions/admin_apis.h"
 
-#include <re2/re2.h>
-
 #include <algorithm>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "broker/group/name_pattern.h"
 #include "broker/kafka/exchange/conversions.h"
 #include "broker/kafka/exchange/errors.h"
 #include "broker/kafka/groups/call_each.h"
@@ -24,7 +24,30 @@ namespace {
 constexpr std::string_view kStateNames[] = {"Empty",        "Ongoing",          "PrepareCommit",
                                             "PrepareAbort", "CompleteCommit",   "CompleteAbort",
                                             "Dead",         "PrepareEpochFence"};
-constexpr size_t kMaxPatternBytes = 1'000;
+
+using ListedTransactions = decltype(ListTransactionsResponse::transaction_states);
+
+// Returns the transactions whose ids match; nullopt if that takes too long. Other connections get
+// their turns meanwhile.
+Future<std::optional<ListedTransactions>> SelectMatching(ListedTransactions all,
+                                                         group::NamePattern pattern,
+                                                         Exchange& exchange) {
+  constexpr size_t kWorkOfTurn = 1'000'000;
+  const Clock& clock = exchange.environment().executor.clock();
+  const MonotonicTime deadline = clock.Now() + Exchange::kDefaultTimeout;
+  ListedTransactions matching;
+  size_t work = 0;
+  for (auto& each : all) {
+    work += pattern.cost() * each.transactional_id.size();
+    if (pattern.Matches(each.transactional_id)) matching.push_back(std::move(each));
+    if (work < kWorkOfTurn) continue;
+    work = 0;
+    auto pause = exchange.Pause(Duration());
+    co_await pause;
+    if (clock.Now() > deadline) co_return std::nullopt;
+  }
+  co_return matching;
+}
 
 std::string StateOf(const v1::TransactionDescription& transaction) {
   return std::string(kStateNames[transaction.state()]);
@@ -64,7 +87,7 @@ Future<ListTransactionsResponse> HandleListTransactions(ListTransactionsRequest 
                                                         Exchange& exchange) {
   ListTransactionsResponse response;
   const std::string pattern = request.transactional_id_pattern.value_or("");
-  const re2::RE2 expression(pattern.size() > kMaxPatternBytes ? "(" : pattern, re2::RE2::Quiet);
+  const auto expression = group::NamePattern::Parse(pattern);
   if (!expression.ok()) {
     response.error_code = exchange.Report(ErrorCode::kInvalidRegularExpression);
     co_return response;
@@ -84,16 +107,20 @@ Future<ListTransactionsResponse> HandleListTransactions(ListTransactionsRequest 
       response.unknown_state_filters.push_back(state);
   }
   for (const v1::TransactionDescription& each : result->transactions()) {
-    const bool is_selected =
-        (states.empty() || states.contains(StateOf(each))) &&
-        (producers.empty() || producers.contains(each.producer_id())) &&
-        (request.duration_filter < 0 ||
-         (each.has_age_ms() && each.age_ms() > request.duration_filter)) &&
-        (pattern.empty() || re2::RE2::FullMatch(each.transactional_id(), expression));
+    const bool is_selected = (states.empty() || states.contains(StateOf(each))) &&
+                             (producers.empty() || producers.contains(each.producer_id())) &&
+                             (request.duration_filter < 0 ||
+                              (each.has_age_ms() && each.age_ms() > request.duration_filter));
     if (is_selected)
       response.transaction_states.push_back(
           {each.transactional_id(), each.producer_id(), StateOf(each)});
   }
+  if (pattern.empty()) co_return response;
+  auto selection =
+      SelectMatching(std::exchange(response.transaction_states, {}), *expression, exchange);
+  auto matching = co_await selection;
+  if (!matching) response.error_code = exchange.Report(ErrorCode::kRequestTimedOut);
+  response.transaction_states = std::move(matching).value_or(ListedTransactions());
   co_return response;
 }
 

@@ -14,8 +14,13 @@
 namespace conclave::broker {
 
 CoordinatorHost::CoordinatorHost(const coordinator::Kind& kind, PartitionId id,
-                                 ReplicaSet& replicas, Executor& executor)
-    : kind_(kind), id_(id), replicas_(replicas), executor_(executor) {
+                                 ReplicaSet& replicas, Executor& executor,
+                                 CoordinatorMemory& memory)
+    : kind_(kind),
+      id_(id),
+      replicas_(replicas),
+      executor_(executor),
+      ledger_(memory, [this](const std::string& key) { return SizeOf(key); }) {
   const Replica& replica = *replicas_.Find(id_);
   epoch_ = CHECK_NOTNULL(replica.leader())->leader_epoch();
   epoch_start_ = replica.reader().end();
@@ -69,6 +74,18 @@ void CoordinatorHost::RunActions() {
   while (ExecuteActions()) {
   }
   ArmTimer();
+  // Any event can change the size of the state, such as the end of a session.
+  constexpr Duration kMeasurementDelay = Duration::Seconds(5);
+  if (std::exchange(is_measurement_scheduled_, true)) return;
+  executor_.PostAfter(kMeasurementDelay, lifetime_.Guard([this] {
+    is_measurement_scheduled_ = false;
+    MeasureState();
+  }));
+}
+
+void CoordinatorHost::MeasureState() {
+  ListKeys(ledger_);
+  ledger_.MeasureAll();
 }
 
 void CoordinatorHost::Log(const coordinator::LogLine& line) { LOG(INFO) << Printable(line.text); }

@@ -5,6 +5,7 @@
 #include <deque>
 #include <memory>
 #include <optional>
+#include <string>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -18,6 +19,7 @@
 #include "broker/partition/replica/replica.h"
 #include "broker/partition/replica_set.h"
 #include "broker/server/coordinators/replayer.h"
+#include "broker/server/coordinators/state_ledger.h"
 #include "common/base/executor/executor.h"
 #include "common/base/executor/lifetime.h"
 #include "common/data/feature/release.h"
@@ -63,21 +65,42 @@ class CoordinatorHost : private ReplicaWatcher,
     const auto coordinator = host.Coordinator();
     coordinator->Load(replayer.image(), base.epoch_start_, base.Now());
     coordinator->HighWatermark(base.Leader()->high_watermark(), base.Now());
+    base.MeasureState();
   }
 
   LeaderEpoch epoch() const { return epoch_; }
   coordinator::Now Now() const;
 
+  // Runs `call` if the key has room for `growth`; see StateLedger::Admit(). `call` takes the
+  // Admission, and must keep it until its request is answered. Every request that can add state
+  // must pass here.
+  template <class Call>
+  absl::Status RunWithinBudget(const std::string& key, const std::string& user, StateSize growth,
+                               const Call& call) {
+    const auto alive = shared_from_this();
+    // A coordinator that has not loaded its state refuses all requests.
+    const auto admission = ledger_.Admit(key, user, loaded_ ? growth : StateSize());
+    if (!admission.ok()) return admission.status();
+    call(*admission);
+    // The growth is only an estimate. For example, a new member also gets partitions.
+    if (*admission != nullptr) ledger_.Measure(key);
+    return absl::OkStatus();
+  }
+
  protected:
   // This broker must be the leader of `id`.
   CoordinatorHost(const coordinator::Kind& kind, PartitionId id, ReplicaSet& replicas,
-                  Executor& executor);
+                  Executor& executor, CoordinatorMemory& memory);
 
   virtual coordinator::Coordinator& state_machine() = 0;
   // Takes the waiting actions and passes them to ExecuteAll(). Returns its result.
   virtual bool ExecuteActions() = 0;
   // Every record passes this check before it is appended.
   virtual absl::Status Admit(coordinator::Record& record, FeatureLevel level) const = 0;
+  // See StateLedger::SizeOf.
+  virtual StateSize SizeOf(const std::string& key) const = 0;
+  // Passes all keys of the state to StateLedger::Add(), before the host measures them.
+  virtual void ListKeys(StateLedger& ledger) = 0;
 
   // Executes the actions of coordinator/actions.h, and passes the others to `execute_own`. Returns
   // false if the list is empty.
@@ -100,6 +123,7 @@ class CoordinatorHost : private ReplicaWatcher,
   }
 
   ReplicaSet& replicas() const { return replicas_; }
+  const StateLedger& ledger() const { return ledger_; }
   const Lifetime& lifetime() const { return lifetime_; }
 
  private:
@@ -124,6 +148,7 @@ class CoordinatorHost : private ReplicaWatcher,
   static void Log(const coordinator::LogLine& line);
   absl::Status NotCoordinator() const;
   void ArmTimer();
+  void MeasureState();
 
   const coordinator::Kind kind_;
   const PartitionId id_;
@@ -142,6 +167,8 @@ class CoordinatorHost : private ReplicaWatcher,
   uint64_t failures_ = 0;
   std::optional<TimerId> timer_;
   MonotonicTime timer_at_ = MonotonicTime::Never();
+  StateLedger ledger_;
+  bool is_measurement_scheduled_ = false;
   Lifetime lifetime_;
 };
 

@@ -57,6 +57,7 @@ class PeerCaller {
     if constexpr (requires { request.cluster_id(); }) request.set_cluster_id(cluster_id_.ToBytes());
     CallMethod(transport_, *endpoint, method, request,
                {.deadline = executor_.clock().Now() + timeout,
+                .connection = kConnectionForClients,
                 .node = NodeLabel(ActiveBrokerAt(image_, *endpoint))},
                executor_, std::move(done));
   }

@@ -18,13 +18,12 @@ namespace conclave::broker {
 using fetch_methods::FetchResponse;
 
 FetchService::FetchService(ReplicaSet& replicas, BucketService& bucket, Executor& executor,
-                           std::shared_ptr<ReadBudget> budget, size_t shards)
+                           std::shared_ptr<ReadBudget> budget)
     : replicas_(replicas),
       bucket_(bucket),
       executor_(executor),
       budget_(std::move(budget)),
-      selector_(replicas),
-      shards_(shards) {}
+      selector_(replicas) {}
 
 FetchContext FetchService::ContextOf(const RequestContext& caller) {
   return {.find_leader = [&replicas = replicas_, guard = caller.guard](
@@ -59,20 +58,6 @@ void FetchService::Start(Requests<Request>& requests, FetchContext context,
   running.request->Start();
 }
 
-void FetchService::OnSessionResized(int64_t change) {
-  session_bytes_ += change;
-  while (change > 0 && session_bytes_ > most_session_bytes_) {
-    const auto largest = std::ranges::max_element(
-        sessions_, {}, [](const auto& entry) { return entry.second.request->size(); });
-    largest->second.request->End(
-        MakeError(v1::OVERLOADED,
-                  absl::StrCat("the fetch sessions of one thread of this broker have more than ",
-                               most_session_bytes_,
-                               " bytes, and this one was the largest; open a new one, or raise "
-                               "request.memory.bytes")));
-  }
-}
-
 v1::OffsetsForLeaderEpochResponse FetchService::OffsetsForLeaderEpoch(
     const FetchContext& context, const v1::OffsetsForLeaderEpochRequest& request) {
   v1::OffsetsForLeaderEpochResponse response;
@@ -99,7 +84,6 @@ v1::OffsetsForLeaderEpochResponse FetchService::OffsetsForLeaderEpoch(
 }
 
 void FetchService::AddMethods(MethodTable& table) {
-  most_session_bytes_ = static_cast<int64_t>(table.gate().request_memory().limit_bytes() / shards_);
   Executor& executor = executor_;
   table.Unary(
       fetch_methods::kFetchWithPayloads, executor,
@@ -116,9 +100,8 @@ void FetchService::AddMethods(MethodTable& table) {
       });
   table.Stream<v1::FetchSessionRequest, FetchResponse>(
       fetch_methods::kFetchSessionWithPayloads, executor,
-      [this](std::unique_ptr<FetchSession::Stream> stream) {
-        Start(sessions_, ContextOf(stream->context()), std::move(stream),
-              std::bind_front(&FetchService::OnSessionResized, this));
+      [this, budget = table.gate().session_memory()](std::unique_ptr<FetchSession::Stream> stream) {
+        Start(sessions_, ContextOf(stream->context()), std::move(stream), budget);
       });
   table.Unary(fetch_methods::kListOffsets, executor,
               [this](v1::ListOffsetsRequest request, RequestContext caller,

@@ -29,10 +29,8 @@ namespace conclave::broker {
 // Not thread-safe; use it on the shard's executor. All references must outlive it.
 class FetchService {
  public:
-  // `shards` is the number of the broker's shards. The service gets an equal share of the broker's
-  // memory for sessions.
   FetchService(ReplicaSet& replicas, BucketService& bucket, Executor& executor,
-               std::shared_ptr<ReadBudget> budget, size_t shards);
+               std::shared_ptr<ReadBudget> budget);
 
   void AddMethods(MethodTable& table);
   // Returns a context that finds only the partitions for which the caller has the permission.
@@ -53,8 +51,6 @@ class FetchService {
   // Creates and starts a request. Passes it a callback that removes it from `requests`.
   template <class Request, class... Arguments>
   void Start(Requests<Request>& requests, FetchContext context, Arguments&&... arguments);
-  // Ends the largest sessions while all of them together need too much memory.
-  void OnSessionResized(int64_t change);
   static v1::OffsetsForLeaderEpochResponse OffsetsForLeaderEpoch(
       const FetchContext& context, const v1::OffsetsForLeaderEpochRequest& request);
 
@@ -63,14 +59,11 @@ class FetchService {
   Executor& executor_;
   const std::shared_ptr<ReadBudget> budget_;
   ReplicaSelector selector_;
-  const size_t shards_;
-  int64_t most_session_bytes_ = 0;
   FetchTurns turns_;
   uint64_t last_number_ = 0;
   Requests<WaitingFetch> fetches_;
   Requests<FetchStream> streams_;
   Requests<FetchSession> sessions_;
-  int64_t session_bytes_ = 0;
   Requests<OffsetListing> listings_;
 };
 

@@ -23,8 +23,8 @@ void FetchSession::OnMessage(v1::FetchSessionRequest request) {
   request.DiscardUnknownFields();
   if (const absl::Status applied = Apply(request); !applied.ok()) return End(applied);
   // The collector keeps the places of removed partitions.
-  Resize(std::max(request.incremental() ? size_ : 0, static_cast<int64_t>(weight_)));
-  if (has_ended_) return;
+  const size_t size = std::max(request.incremental() ? memory_->size() : 0, weight_);
+  if (const absl::Status room = memory_->Resize(size); !room.ok()) return End(room);
   const bool all = !request.incremental();
   if (indexes_.empty()) return Respond(all);
   wait_.emplace(context_.executor, request.fetch(), stream_->context(),
@@ -71,10 +71,6 @@ absl::Status FetchSession::Apply(v1::FetchSessionRequest& request) {
   return absl::OkStatus();
 }
 
-void FetchSession::Resize(int64_t size) {
-  if (size != size_) on_resized_(size - std::exchange(size_, size));
-}
-
 void FetchSession::Respond(bool all) {
   wait_.reset();
   fetch_methods::FetchResponse response;
@@ -95,13 +91,10 @@ void FetchSession::End(const absl::Status& why) {
   wait_.reset();
   collector_.reset();
   indexes_.clear();
-  Resize(0);
+  memory_.reset();
   stream_->Finish(why);
 }
 
-void FetchSession::OnClosed(absl::Status) {
-  Resize(0);
-  std::exchange(on_closed_, nullptr)();
-}
+void FetchSession::OnClosed(absl::Status) { std::exchange(on_closed_, nullptr)(); }
 
 }  // namespace conclave::broker

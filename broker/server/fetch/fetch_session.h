@@ -15,9 +15,11 @@
 #include "broker/server/fetch/fetch_collector.h"
 #include "broker/server/fetch/fetch_context.h"
 #include "broker/server/fetch/fetch_wait.h"
+#include "common/base/budget/fair_budget.h"
 #include "common/network/rpc/client.h"
 #include "common/network/rpc/fetch_payloads.h"
 #include "common/network/rpc/server_stream.h"
+#include "common/network/rpc/session_account.h"
 #include "conclave/v1/fetch.pb.h"
 
 namespace conclave::broker {
@@ -30,22 +32,16 @@ namespace conclave::broker {
 class FetchSession : private MessageHandler<v1::FetchSessionRequest> {
  public:
   using Stream = TypedServerStream<v1::FetchSessionRequest, fetch_methods::FetchResponse>;
-  // Receives the change of size(). It may call End() of any session.
-  using OnResized = std::function<void(int64_t change)>;
 
   // `on_closed` may destroy this object. `context` must outlive this object.
-  FetchSession(const FetchContext& context, std::unique_ptr<Stream> stream, OnResized on_resized,
-               std::function<void()> on_closed)
+  FetchSession(const FetchContext& context, std::unique_ptr<Stream> stream,
+               const FairBudget& budget, std::function<void()> on_closed)
       : context_(context),
         stream_(std::move(stream)),
-        on_resized_(std::move(on_resized)),
+        memory_(std::in_place, budget, stream_->context()),
         on_closed_(std::move(on_closed)) {}
 
   void Start() { stream_->Start(this); }
-  // The estimated memory of the session, in bytes.
-  int64_t size() const { return size_; }
-  // Frees the memory, and ends the stream.
-  void End(const absl::Status& why);
 
  private:
   // The topic's name, its id, and the partition.
@@ -57,19 +53,19 @@ class FetchSession : private MessageHandler<v1::FetchSessionRequest> {
   void OnClosed(absl::Status) override;
 
   absl::Status Apply(v1::FetchSessionRequest& request);
-  void Resize(int64_t size);
+  // Frees the memory, and ends the stream.
+  void End(const absl::Status& why);
   void Respond(bool all);
 
   const FetchContext& context_;
   const std::unique_ptr<Stream> stream_;
-  const OnResized on_resized_;
+  std::optional<SessionAccount> memory_;
   std::function<void()> on_closed_;
   std::optional<FetchCollector> collector_;
   // The index of each partition in the collector.
   std::map<Key, size_t> indexes_;
   // The weight of the partitions in `indexes_`, and of the client's rack.
   size_t weight_ = 0;
-  int64_t size_ = 0;
   // Exists while a request waits for its response.
   std::optional<FetchWait> wait_;
   bool is_half_closed_ = false;

@@ -38,8 +38,7 @@ class FetchSessionTest : public FetchTest, public testing::WithParamInterface<si
   FetchSessionTest() : FetchTest(GetParam()) {
     auto stream = std::make_unique<RecordingSessionStream>();
     stream_ = stream.get();
-    session_.emplace(
-        context_, std::move(stream), [this](int64_t change) { size_ += change; }, [] {});
+    session_.emplace(context_, std::move(stream), session_memory_, [] {});
     session_->Start();
   }
 
@@ -74,7 +73,7 @@ class FetchSessionTest : public FetchTest, public testing::WithParamInterface<si
   RecordingSessionStream* stream_ = nullptr;
   std::optional<FetchSession> session_;
   int32_t max_bytes_ = 0;
-  int64_t size_ = 0;
+  FairBudget session_memory_{16 << 20};
 };
 
 TEST_P(FetchSessionTest, AnIdleSessionLooksAtNoPartition) {
@@ -85,7 +84,7 @@ TEST_P(FetchSessionTest, AnIdleSessionLooksAtNoPartition) {
   }
   Begin(false, all);
   EXPECT_EQ(Response(), all);
-  EXPECT_EQ(size_, 300 * 1024);
+  EXPECT_EQ(session_memory_.used_bytes(), 300u * 1024);
   lookups_ = 0;
   EXPECT_EQ(Poll(), Offsets());
   EXPECT_EQ(lookups_, 0);
@@ -142,12 +141,18 @@ TEST_P(FetchSessionTest, OnlyOneBatchMayExceedTheLimitAndThePartitionsTakeTurns)
   for (const auto& [index, position] : positions) EXPECT_GE(position, 1) << index;
 }
 
+TEST_P(FetchSessionTest, EndsIfItsUserHasNoMemory) {
+  session_memory_.SetLimit(1024);
+  Begin(false, {{0, 0}, {1, 0}});
+  EXPECT_EQ(stream_->end, v1::OVERLOADED);
+}
+
 TEST_P(FetchSessionTest, RefusesARequestBeforeThePreviousResponse) {
   Append(0, 0);
   Begin(false, {{0, 0}});
   Begin(true, {});
   EXPECT_EQ(stream_->end, v1::INVALID_REQUEST);
-  EXPECT_EQ(size_, 0);
+  EXPECT_EQ(session_memory_.used_bytes(), 0u);
 }
 
 INSTANTIATE_TEST_SUITE_P(FromFilesAndMemory, FetchSessionTest, testing::Values(0, 1 << 20));

@@ -10,8 +10,9 @@
 namespace conclave::broker {
 
 GroupHost::GroupHost(PartitionId id, group::CoordinatorConfig config, const Random& random,
-                     Outputs outputs, ReplicaSet& replicas, PeerCaller& peers)
-    : CoordinatorHost(group::kGroups, id, replicas, peers.executor()),
+                     Outputs outputs, ReplicaSet& replicas, PeerCaller& peers,
+                     CoordinatorMemory& memory)
+    : CoordinatorHost(group::kGroups, id, replicas, peers.executor(), memory),
       outputs_(std::move(outputs)),
       peers_(peers),
       coordinator_(config, random) {
@@ -34,11 +35,17 @@ GroupHost::GroupHost(PartitionId id, group::CoordinatorConfig config, const Rand
   coordinator_.TopicsChanged(topics, {purged.begin(), purged.end()}, Now());
 }
 
-void GroupHost::Measure(MemberMemory::Usage& usage) const {
-  for (const auto& [name, stored] : coordinator_.speculative().groups())
-    MemberMemory::Count(stored, usage);
-  for (const auto& [name, active] : classic_.groups())
-    MemberMemory::Count(active.generation(), usage);
+GroupSize GroupHost::SizeOfGroup(const std::string& name) const {
+  const auto classic = classic_.groups().find(name);
+  return {name, coordinator_.speculative().Find(name),
+          classic == classic_.groups().end() ? nullptr : &classic->second, coordinator_.topics()};
+}
+
+void GroupHost::ListKeys(StateLedger& ledger) {
+  // The measurement counts only the patterns of present members.
+  coordinator_.ForgetUnusedPatterns();
+  const group::GroupImage& image = coordinator_.speculative();
+  for (const auto& [name, stored] : image.groups()) ledger.Add(name, image.OwnerOf(name));
 }
 
 void GroupHost::Verify(group::VerifyTransaction action) {

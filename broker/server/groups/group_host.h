@@ -13,7 +13,7 @@
 #include "broker/partition/replica_set.h"
 #include "broker/server/coordinators/coordinator_host.h"
 #include "broker/server/coordinators/peer_caller.h"
-#include "broker/server/groups/member_memory.h"
+#include "broker/server/groups/group_size.h"
 #include "common/base/random/random.h"
 
 namespace conclave::broker {
@@ -30,20 +30,11 @@ class GroupHost final : public CoordinatorHost {
 
   // This broker must be the leader of `id`.
   GroupHost(PartitionId id, group::CoordinatorConfig config, const Random& random, Outputs outputs,
-            ReplicaSet& replicas, PeerCaller& peers);
+            ReplicaSet& replicas, PeerCaller& peers, CoordinatorMemory& memory);
 
   // The committed state of the groups.
   const group::GroupImage& groups() const { return coordinator_.committed(); }
-  // Adds the memory of all members to `usage`.
-  void Measure(MemberMemory::Usage& usage) const;
-  // Returns the bytes that a message of KIP-848 can add by converting a classic group.
-  template <class Message>
-  size_t GrowthByConversion(const Message& message) const {
-    if (message.member_epoch() != group::kJoinEpoch) return 0;
-    const auto found = classic_.groups().find(message.group());
-    if (found == classic_.groups().end()) return 0;
-    return MemberMemory::GrowthByConversion(found->second.generation());
-  }
+  GroupSize SizeOfGroup(const std::string& name) const;
 
   // `Part` is the GroupCoordinator, the ClassicCoordinator or the HeartbeatAdapter.
   template <class Part = group::GroupCoordinator>
@@ -56,8 +47,11 @@ class GroupHost final : public CoordinatorHost {
   bool ExecuteActions() override;
   void Verify(group::VerifyTransaction action);
   absl::Status Admit(group::GroupRecord& record, FeatureLevel level) const override {
-    return group::AdmitRecord(record, level);
+    return group::AdmitRecord(record, level,
+                              [this](const std::string& name) { return ledger().OwnerOf(name); });
   }
+  StateSize SizeOf(const std::string& name) const override { return SizeOfGroup(name).Measure(); }
+  void ListKeys(StateLedger& ledger) override;
 
   const Outputs outputs_;
   PeerCaller& peers_;

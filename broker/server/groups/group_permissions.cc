@@ -226,16 +226,17 @@ void GroupPermissions::Hide(v1::GroupDescription& group) const {
   }
 }
 
+bool GroupPermissions::MayList(const std::string& group) const {
+  return permissions_->Allows(v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_GROUP, group) ||
+         permissions_->Allows(v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_CLUSTER, "");
+}
+
 void GroupPermissions::Hide(v1::ListGroupsResponse& response) const {
-  const bool sees_all =
-      permissions_->Allows(v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_CLUSTER, "");
-  EraseIf(*response.mutable_groups(), [&](v1::GroupListing& group) {
-    const bool may_describe =
-        permissions_->Allows(v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_GROUP, group.group());
-    if (!may_describe) group.clear_offsets();
+  for (v1::GroupListing& group : *response.mutable_groups()) {
+    if (!permissions_->Allows(v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_GROUP, group.group()))
+      group.clear_offsets();
     HideIn(*group.mutable_offsets());
-    return !may_describe && !sees_all;
-  });
+  }
 }
 
 }  // namespace conclave::broker

@@ -60,7 +60,9 @@ class GroupPermissions {
   // such topics to an assignment.
   void Hide(v1::OwnedPartitions& assignment) const { HideIn(*assignment.mutable_topics()); }
   void Hide(v1::GroupDescription& group) const;
-  // Also removes the groups that the client may not describe.
+  // Returns true if a list may name the group.
+  bool MayList(const std::string& group) const;
+  // Removes the offsets that the client may not see.
   void Hide(v1::ListGroupsResponse& response) const;
 
  private:

@@ -18,6 +18,7 @@
 #include "common/data/config/group_config.h"
 #include "common/network/rpc/group_methods.h"
 #include "common/network/rpc/link_methods.h"
+#include "common/network/rpc/request_account.h"
 #include "common/network/rpc/share_methods.h"
 #include "common/network/rpc/transaction_methods.h"
 
@@ -97,8 +98,6 @@ class GroupService::MemberStream : public MessageHandler<v1::MemberMessage> {
     absl::Status allowed = CheckGroup(group_);
     if (allowed.ok() && !message.group().empty()) allowed = CheckGroup(message.group());
     if (allowed.ok()) allowed = topics_.CheckSubscription(message.subscription().topics());
-    if (allowed.ok())
-      allowed = service_.AdmitGrowth(MemberMemory::GrowthBy(message), stream_->context());
     if (!allowed.ok()) return End(allowed);
     if (!has_group_) {
       const auto host = service_.HostOf(message.group());
@@ -110,10 +109,11 @@ class GroupService::MemberStream : public MessageHandler<v1::MemberMessage> {
     // dropped.
     const auto host = host_.lock();
     if (host == nullptr) return;
-    allowed = service_.AdmitGrowth(host->GrowthByConversion(message), stream_->context());
-    if (!allowed.ok()) return End(allowed);
     if (message.has_subscription()) message.set_client_host(ClientHostOf(stream_->context()));
-    host->Coordinator()->HandleMemberMessage(id_, message, host->Now());
+    allowed = host->RunWithinBudget(
+        group_, OwnerNameOf(stream_->context()), host->SizeOfGroup(group_).GrowthBy(message),
+        [&](const auto&) { host->Coordinator()->HandleMemberMessage(id_, message, host->Now()); });
+    if (!allowed.ok()) End(allowed);
   }
 
   void OnAclsChanged() override {
@@ -160,10 +160,12 @@ class GroupService::MemberStream : public MessageHandler<v1::MemberMessage> {
 };
 
 GroupService::GroupService(const BrokerConfig& config, const Random& random, ReplicaSet& replicas,
-                           FailoverCaller& controllers, PeerCaller& peers)
+                           FailoverCaller& controllers, PeerCaller& peers,
+                           CoordinatorMemory& memory)
     : random_(random),
       replicas_(replicas),
       peers_(peers),
+      memory_(memory),
       executor_(peers.executor()),
       coordinators_(group::kGroups, std::bind_front(&GroupService::MakeHost, this), replicas,
                     controllers, executor_),
@@ -239,7 +241,7 @@ std::shared_ptr<GroupHost> GroupService::MakeHost(const PartitionId& id) {
   share_monitor_.Start();
   return std::make_shared<GroupHost>(id, config_,
                                      random_.Fork(absl::StrCat("group host ", ++last_host_)),
-                                     HostOutputs(), replicas_, peers_);
+                                     HostOutputs(), replicas_, peers_, memory_);
 }
 
 GroupHost::Outputs GroupService::HostOutputs() {
@@ -287,10 +289,6 @@ void GroupService::AbortTransaction(const std::string& group, ProducerId produce
 
 // --- Calls
 
-absl::Status GroupService::AdmitGrowth(size_t bytes, const RequestContext& caller) {
-  return member_memory_->Admit(ClientHostOf(caller), bytes, executor_.clock().Now());
-}
-
 group::RequestId GroupService::NewRequest(ReplyHandler handler) {
   const group::RequestId id(++last_request_);
   CHECK(requests_.emplace(id, std::move(handler)).second) << "a request id is used again";
@@ -312,12 +310,35 @@ GroupService::ReplyHandler GroupService::HandlerFor(const std::string& group, An
   }
 }
 
+template <class Request, class Part>
+absl::Status GroupService::StartCall(void (Part::*call)(group::RequestId, const Request&,
+                                                        group::Now),
+                                     const Request& request, const std::string& user,
+                                     ReplyHandler handler) {
+  ASSIGN_OR_RETURN(GroupHost* const host, HostOf(request.group()));
+  if constexpr (std::is_same_v<Request, v1::StoreShareProgressRequest>)
+    share_monitor_.BeforeStore(request);
+  const auto start = [&](const StateLedger::Admission& admission) {
+    const group::RequestId id = NewRequest([admission, handler = std::move(handler)](
+                                               group::Reply reply) { handler(std::move(reply)); });
+    ((*host->template Coordinator<Part>()).*call)(id, request, host->Now());
+  };
+  if constexpr (GroupSize::kNeedsNoRoom<Request>) {
+    start(nullptr);
+    return absl::OkStatus();
+  } else {
+    return host->RunWithinBudget(request.group(), user,
+                                 host->SizeOfGroup(request.group()).GrowthBy(request), start);
+  }
+}
+
 template <class Request, class Response, class Part>
 void GroupService::AddCall(MethodTable& table, const Method<Request, Response>& method,
                            void (Part::*call)(group::RequestId, const Request&, group::Now)) {
+  const bool is_for_users = MethodRule(method.name).access().callers() == v1::AccessRule::USERS;
   table.Unary(
       method, executor_,
-      [this, call](Request request, const RequestContext& context, Responder<Response> respond) {
+      [=, this](Request request, const RequestContext& context, Responder<Response> respond) {
         if constexpr (requires { request.client_host(); }) {
           request.set_client_id(ClientIdOf(context));
           request.set_client_host(ClientHostOf(context));
@@ -338,27 +359,23 @@ void GroupService::AddCall(MethodTable& table, const Method<Request, Response>& 
         if (absl::Status valid = CheckRequest(replicas_.image(), request); !valid.ok()) {
           return respond(valid);
         }
-        const auto host = HostOf(request.group());
-        if (!host.ok()) return respond(host.status());
-        if constexpr (requires { MemberMemory::GrowthBy(request); }) {
-          size_t bytes = MemberMemory::GrowthBy(request);
-          if constexpr (std::is_same_v<Request, v1::ConsumerHeartbeatRequest>)
-            bytes += (*host)->GrowthByConversion(request);
-          if (absl::Status room = AdmitGrowth(bytes, context); !room.ok()) return respond(room);
-        }
-        if constexpr (std::is_same_v<Request, v1::StoreShareProgressRequest>)
-          share_monitor_.BeforeStore(request);
-        const group::RequestId id = NewRequest(HandlerFor<Response>(request.group(), answer));
-        ((*(*host)->template Coordinator<Part>()).*call)(id, request, (*host)->Now());
+        const absl::Status started =
+            StartCall(call, request, is_for_users ? OwnerNameOf(context) : "",
+                      HandlerFor<Response>(request.group(), answer));
+        if (!started.ok()) respond(started);
       });
 }
 
-void GroupService::DescribeGroups(const v1::DescribeGroupsRequest& request,
+void GroupService::DescribeGroups(const FairBudget& budget,
+                                  const v1::DescribeGroupsRequest& request,
                                   const RequestContext& caller,
                                   Responder<v1::DescribeGroupsResponse> respond) {
   FutureGroup<v1::GroupDescription> descriptions;
   const GroupPermissions topics(replicas_.image(), caller.guard);
   std::set<std::string> named;
+  // Each description counts while it waits for the others.
+  const auto memory = std::make_shared<std::vector<FairBudget::Reservation>>();
+  RequestAccount account(budget, caller);
   for (const std::string& name : request.groups()) {
     const auto done = descriptions.Add();
     // The description of a group can be large, so that repetitions could exhaust the memory.
@@ -371,17 +388,23 @@ void GroupService::DescribeGroups(const v1::DescribeGroupsRequest& request,
       done(FailedDescription(name, host.status()));
       continue;
     }
-    const group::RequestId id = NewRequest([done, name, topics](group::Reply reply) {
-      if (!reply.status.ok()) return done(FailedDescription(name, reply.status));
-      auto& description = *std::get<v1::DescribeGroupsResponse>(reply.response).mutable_groups(0);
-      topics.Hide(description);
-      done(std::move(description));
-    });
+    const group::RequestId id =
+        NewRequest([done, name, topics, memory, account](group::Reply reply) mutable {
+          if (!reply.status.ok()) return done(FailedDescription(name, reply.status));
+          auto& description =
+              *std::get<v1::DescribeGroupsResponse>(reply.response).mutable_groups(0);
+          topics.Hide(description);
+          auto reserved = account.ReserveForResponse(description.ByteSizeLong());
+          if (!reserved.ok()) return done(FailedDescription(name, reserved.status()));
+          memory->push_back(*std::move(reserved));
+          done(std::move(description));
+        });
     v1::DescribeGroupsRequest one;
     one.add_groups(name);
     (*host)->Coordinator()->DescribeGroups(id, one, (*host)->Now());
   }
-  descriptions.All().Then([respond](auto all) mutable {
+  descriptions.All().Then([respond, memory](auto all) mutable {
+    memory->clear();
     v1::DescribeGroupsResponse response;
     for (v1::GroupDescription& description : all) *response.add_groups() = std::move(description);
     respond(std::move(response));
@@ -396,9 +419,10 @@ void GroupService::ListGroups(const v1::ListGroupsRequest& request, const Reques
       return respond(leads);
   }
   FutureGroup<group::Reply> lists;
-  for (const auto& [partition, host] : std::map(coordinators_.hosts()))
-    host->Coordinator()->ListGroups(NewRequest(lists.Add()), request);
   const GroupPermissions permissions(replicas_.image(), caller.guard);
+  for (const auto& [partition, host] : std::map(coordinators_.hosts()))
+    host->Coordinator()->ListGroups(NewRequest(lists.Add()), request,
+                                    std::bind_front(&GroupPermissions::MayList, &permissions));
   lists.All().Then([permissions, respond](const auto& replies) mutable {
     v1::ListGroupsResponse response;
     for (const group::Reply& reply : replies) {
@@ -421,11 +445,6 @@ void GroupService::AddShareMethods(MethodTable& table) {
 }
 
 void GroupService::AddMethods(MethodTable& table) {
-  member_memory_.emplace(table.gate().request_memory().limit_bytes() / 4,
-                         [this](MemberMemory::Usage& usage) {
-                           for (const auto& [partition, host] : coordinators_.hosts())
-                             host->Measure(usage);
-                         });
   table.Unary(group_methods::kFindCoordinator, executor_,
               [this](const v1::FindCoordinatorRequest& request, const RequestContext& caller,
                      Responder<v1::FindCoordinatorResponse> respond) {
@@ -457,10 +476,7 @@ void GroupService::AddMethods(MethodTable& table) {
           &group::GroupCoordinator::EndTransaction);
   AddShareMethods(table);
   table.Unary(group_methods::kDescribeGroups, executor_,
-              [this](const v1::DescribeGroupsRequest& request, const RequestContext& caller,
-                     Responder<v1::DescribeGroupsResponse> respond) {
-                DescribeGroups(request, caller, std::move(respond));
-              });
+              std::bind_front(&GroupService::DescribeGroups, this, table.gate().request_memory()));
   table.Unary(group_methods::kListGroups, executor_,
               [this](const v1::ListGroupsRequest& request, const RequestContext& caller,
                      Responder<v1::ListGroupsResponse> respond) {

@@ -14,7 +14,6 @@
 #include "broker/partition/replica_set.h"
 #include "broker/server/coordinators/coordinator_set.h"
 #include "broker/server/groups/group_host.h"
-#include "broker/server/groups/member_memory.h"
 #include "broker/server/groups/share_monitor.h"
 #include "common/base/executor/executor.h"
 #include "common/base/random/random.h"
@@ -38,7 +37,7 @@ class GroupService {
  public:
   // `controllers` must call back on the executor of `peers`.
   GroupService(const BrokerConfig& config, const Random& random, ReplicaSet& replicas,
-               FailoverCaller& controllers, PeerCaller& peers);
+               FailoverCaller& controllers, PeerCaller& peers, CoordinatorMemory& memory);
   ~GroupService();
 
   void AddMethods(MethodTable& table);
@@ -73,27 +72,29 @@ class GroupService {
   template <class Request, class Response, class Part>
   void AddCall(MethodTable& table, const Method<Request, Response>& method,
                void (Part::*call)(group::RequestId, const Request&, group::Now));
+  // Passes a request to its coordinator. `user` is empty if a broker has sent it. After an error,
+  // `handler` is not called.
+  template <class Request, class Part>
+  absl::Status StartCall(void (Part::*call)(group::RequestId, const Request&, group::Now),
+                         const Request& request, const std::string& user, ReplyHandler handler);
   // Returns a handler that passes the coordinator's reply to `answer`.
   template <class Response, class Answer>
   ReplyHandler HandlerFor(const std::string& group, Answer answer);
   void AddShareMethods(MethodTable& table);
-  void DescribeGroups(const v1::DescribeGroupsRequest& request, const RequestContext& caller,
-                      Responder<v1::DescribeGroupsResponse> respond);
+  void DescribeGroups(const FairBudget& budget, const v1::DescribeGroupsRequest& request,
+                      const RequestContext& caller, Responder<v1::DescribeGroupsResponse> respond);
   void ListGroups(const v1::ListGroupsRequest& request, const RequestContext& caller,
                   Responder<v1::ListGroupsResponse> respond);
-  // See MemberMemory::Admit().
-  absl::Status AdmitGrowth(size_t bytes, const RequestContext& caller);
   group::RequestId NewRequest(ReplyHandler handler);
 
   group::CoordinatorConfig config_;
   Random random_;
   ReplicaSet& replicas_;
   PeerCaller& peers_;
+  CoordinatorMemory& memory_;
   Executor& executor_;
   CoordinatorSet<GroupHost, group::GroupImage> coordinators_;
   ShareMonitor share_monitor_;
-  // AddMethods() creates it.
-  std::optional<MemberMemory> member_memory_;
   uint64_t last_host_ = 0;
   uint64_t last_stream_ = 0;
   uint64_t last_request_ = 0;

@@ -9,6 +9,7 @@
 
 #include "broker/partition/replica/replica.h"
 #include "common/base/error/error.h"
+#include "common/network/rpc/request_metrics.h"
 #include "common/node/monitoring/node_metrics.h"
 
 namespace conclave::broker {
@@ -106,8 +107,13 @@ constexpr Metric kAbortedEntries{
 
 constexpr Metric kActive{"conclave_broker_active", MetricType::kGauge,
                          "1 if the broker is registered and not fenced, so that it can lead."};
+constexpr Metric kCoordinatorMemory{
+    "conclave_coordinator_memory_bytes", MetricType::kGauge,
+    "The estimated memory of the groups and transactional ids that the broker coordinates, in "
+    "bytes, by the setting that limits it."};
 
 constexpr const Metric* kBrokerMetrics[] = {&kActive,
+                                            &kCoordinatorMemory,
                                             &kSetAside,
                                             &kUnconfirmed,
                                             &kReplicas,
@@ -274,6 +280,15 @@ void AddUnreachableLeaders(size_t count, MetricSamples& samples) {
 void AddSessionMetrics(bool is_active, LogIndex metadata_index, MetricSamples& samples) {
   samples.Add(kActive, is_active ? 1 : 0);
   AddMetadataIndex(metadata_index, samples);
+}
+
+void AddCoordinatorMemory(const CoordinatorMemory& memory, MetricSamples& samples) {
+  const auto add = [&](const char* setting, const StateBudget::Usage& usage) {
+    samples.Add(kCoordinatorMemory, static_cast<double>(usage.used_bytes), {{"setting", setting}});
+    AddLimitReached(setting, usage.refusals, samples);
+  };
+  add(CoordinatorMemory::kStoredSetting, memory.stored.usage());
+  add(CoordinatorMemory::kActiveSetting, memory.active.usage());
 }
 
 std::span<const Metric* const> BrokerMetrics() { return kBrokerMetrics; }

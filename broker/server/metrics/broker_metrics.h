@@ -6,6 +6,7 @@
 #include <string>
 
 #include "broker/partition/replica_set.h"
+#include "broker/server/coordinators/coordinator_memory.h"
 #include "broker/server/fetch/replica_selector.h"
 #include "broker/server/metrics/topic_series.h"
 #include "broker/server/services/recompression_queue.h"
@@ -39,6 +40,7 @@ void AddUnreachableLeaders(size_t count, MetricSamples& samples);
 
 // Adds the metrics of the broker's session with the active controller.
 void AddSessionMetrics(bool is_active, LogIndex metadata_index, MetricSamples& samples);
+void AddCoordinatorMemory(const CoordinatorMemory& memory, MetricSamples& samples);
 
 // The definitions of these metrics, for docs/metrics.md.
 std::span<const Metric* const> BrokerMetrics();

@@ -40,6 +40,7 @@ BrokerThreads::BrokerThreads(const BrokerConfig& config,
                   .name = "broker", .takes_lent_threads = true, .keeps_own_thread = true});
   bucket_ = &Add("bucket");
   links_ = &Add("links");
+  forwarding_ = &Add("forwarding");
   for (int i = 0; i < plan_.network; ++i)
     kafka_.push_back(&Add(absl::StrCat("kafka-", i), /*takes_lent_threads=*/true));
   for (int i = 0; plan_.TotalShards() > 1 && i < plan_.network; ++i)

@@ -28,6 +28,7 @@ class BrokerThreads {
   Executor& node() { return executors_.front(); }
   Executor& bucket() { return *bucket_; }
   Executor& links() { return *links_; }
+  Executor& forwarding() { return *forwarding_; }
   const std::vector<Executor*>& kafka() const { return kafka_; }
   const ShardSet::Setup& shards() const { return setup_; }
 
@@ -50,6 +51,7 @@ class BrokerThreads {
   std::deque<SyncPool> syncs_;
   Executor* bucket_ = nullptr;
   Executor* links_ = nullptr;
+  Executor* forwarding_ = nullptr;
   std::vector<Executor*> kafka_;
   // The number of workers with each name.
   std::map<std::string, int> workers_;

@@ -70,9 +70,9 @@ bool IsCutOff(const MetadataImage& image, const BrokerContact& contact) {
   });
 }
 
-v1::GetMetadataResponse ClusterMetadata(const MetadataImage& image,
-                                        const v1::GetMetadataRequest& request,
-                                        const BrokerContact& contact, std::string_view listener) {
+v1::GetMetadataResponse ClusterMetadata(
+    const MetadataImage& image, const v1::GetMetadataRequest& request, const BrokerContact& contact,
+    std::string_view listener, const std::function<bool(const std::string&)>& may_describe) {
   v1::GetMetadataResponse response;
   response.set_cluster_id(image.cluster_id().ToBytes());
   response.set_metadata_index(image.position().index.value());
@@ -89,6 +89,11 @@ v1::GetMetadataResponse ClusterMetadata(const MetadataImage& image,
   std::map<TopicId, int> mentions;
   const auto add = [&](const std::string& name, const Topic* topic) {
     v1::TopicMetadata* metadata = response.add_topics();
+    if (topic != nullptr && may_describe && !may_describe(name)) {
+      metadata->set_name(name);
+      metadata->mutable_error()->set_code(v1::TOPIC_AUTHORIZATION_FAILED);
+      return;
+    }
     // Otherwise a small request could cause a huge response.
     if (topic != nullptr && ++mentions[topic->id] > kMaxMentions) {
       metadata->set_name(name);

@@ -1,7 +1,9 @@
 #ifndef CONCLAVE_BROKER_SERVER_SERVICES_CLUSTER_METADATA_H_
 #define CONCLAVE_BROKER_SERVER_SERVICES_CLUSTER_METADATA_H_
 
+#include <functional>
 #include <set>
+#include <string>
 #include <string_view>
 
 #include "common/data/metadata/image.h"
@@ -32,10 +34,12 @@ bool IsCutOff(const MetadataImage& image, const BrokerContact& contact);
 // the topics of which it still serves a partition, and answers NOT_READY for the others. If it
 // serves none, the answer does not list the broker either, so that clients ask the others from then
 // on.
-v1::GetMetadataResponse ClusterMetadata(const MetadataImage& image,
-                                        const v1::GetMetadataRequest& request,
-                                        const BrokerContact& contact = {},
-                                        std::string_view listener = {});
+//
+// If `may_describe` returns false for a topic, the answer has only its name and an error.
+v1::GetMetadataResponse ClusterMetadata(
+    const MetadataImage& image, const v1::GetMetadataRequest& request,
+    const BrokerContact& contact = {}, std::string_view listener = {},
+    const std::function<bool(const std::string&)>& may_describe = nullptr);
 
 }  // namespace conclave::broker
 

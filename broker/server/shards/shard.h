@@ -12,6 +12,7 @@
 #include "broker/partition/replica_set.h"
 #include "broker/partition/streams/copy_pace.h"
 #include "broker/server/bucket/bucket_service.h"
+#include "broker/server/coordinators/coordinator_memory.h"
 #include "broker/server/coordinators/peer_caller.h"
 #include "broker/server/fetch/fetch_service.h"
 #include "broker/server/groups/group_service.h"
@@ -54,6 +55,7 @@ class Shard {
     ControllerCallers controllers;
     BucketService& bucket;
     SourceAccess& sources;
+    CoordinatorMemory& coordinator_memory;
     // The number of shards. A budget that the shards do not share is divided by this number.
     int shards = 0;
     // See ProducerExpiry::Options::all_entries.

@@ -14,10 +14,12 @@ void PartitionMembers::OpenSessions() {
 }
 
 SessionId PartitionMembers::Attach(const Name& name, ShareReceiver& receiver,
-                                   std::span<const share::Delivery> held, share::Now now) {
+                                   std::span<const share::Delivery> held, share::Now now,
+                                   FairBudget::Reservation memory) {
   const SessionId session = sessions_.try_emplace(name, ++last_session_).first->second;
   Member& member = members_[session];
   member.name = name;
+  member.memory = std::move(memory);
   if (ShareReceiver* previous = std::exchange(member.receiver, &receiver))
     previous->OnDetached(
         id_, MakeError(v1::FENCED_STATE_EPOCH,

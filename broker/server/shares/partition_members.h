@@ -12,6 +12,7 @@
 #include "broker/share/acquisition.h"
 #include "broker/share/share_partition.h"
 #include "broker/share/types.h"
+#include "common/base/budget/fair_budget.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/strong_int.h"
 #include "common/base/types/time.h"
@@ -43,6 +44,7 @@ class PartitionMembers {
     // The time of the last call of Wake(), and the log end offset at that time.
     MonotonicTime woken_at = {};
     Offset log_end = {};
+    FairBudget::Reservation memory = nullptr;
   };
 
   // `state` is empty until the progress is claimed. It must outlive this object.
@@ -54,7 +56,8 @@ class PartitionMembers {
   // Adds a member, or moves it to a new stream. It then keeps only the locks in `held`. `receiver`
   // must exist until it is detached.
   share::SessionId Attach(const Name& name, ShareReceiver& receiver,
-                          std::span<const share::Delivery> held, share::Now now);
+                          std::span<const share::Delivery> held, share::Now now,
+                          FairBudget::Reservation memory);
   // A paused member gets no records. Tick() detaches it when it holds none, or at `deadline`.
   void Pause(share::SessionId session, MonotonicTime deadline = MonotonicTime::Never()) {
     paused_[session] = deadline;

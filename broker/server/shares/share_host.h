@@ -67,7 +67,6 @@ class ShareHost : private ReplicaWatcher {
   // `max_unfinished` lowers the group's setting while the shard is short of memory.
   void EverySecond(int64_t max_unfinished);
 
-  size_t member_count() const { return members_.size(); }
   int64_t unfinished() const { return state_ ? state_->unfinished() : 0; }
   // Adds the numbers of records, if this host has the claim.
   void Inspect(share::ClaimId claim, v1::SharePartitionDescription& description) const;

@@ -2,7 +2,6 @@
 
 #include <optional>
 
-#include "absl/strings/str_cat.h"
 #include "broker/partition/replica/replica.h"
 #include "broker/share/progress.h"
 #include "common/base/error/error.h"
@@ -12,22 +11,17 @@
 namespace conclave::broker {
 
 absl::StatusOr<ShareHost*> ShareHosts::Open(const v1::ShareSessionOptions& options,
-                                            const PartitionId& id) {
+                                            const PartitionId& id, SessionAccount& account) {
   ASSIGN_OR_RETURN(const Replica* const leader, context_.Leader(id));
   const std::pair key(options.group(), id);
-  if (attachments_ >= kMaxAttachments || (hosts_.size() >= kMaxHosts && !hosts_.contains(key))) {
-    return MakeError(
-        v1::OVERLOADED,
-        absl::StrCat("one thread of this broker serves at most ", kMaxHosts,
-                     " partitions of share groups, and ", kMaxAttachments,
-                     " partitions of their members. Use fewer partitions, or add brokers"));
-  }
-  ++attachments_;
+  if (const auto found = hosts_.find(key); found != hosts_.end()) return &found->second;
+  constexpr size_t kHostBytes = 16 << 10;
+  ASSIGN_OR_RETURN(const auto memory, account.Reserve(kHostBytes));
   if (!std::exchange(has_timer_, true))
     context_.executor().PostAfter(Duration::Seconds(1), [this] { EverySecond(); });
   return &hosts_
               .try_emplace(key, context_, sender_, options.group(), *leader,
-                           options.starts_at_earliest(), [this, key] { hosts_.erase(key); })
+                           options.starts_at_earliest(), [this, key, memory] { hosts_.erase(key); })
               .first->second;
 }
 
@@ -37,11 +31,7 @@ void ShareHosts::OnMetadata() {
 
 void ShareHosts::EverySecond() {
   int64_t unfinished = 0;
-  attachments_ = 0;
-  for (const auto& [key, host] : hosts_) {
-    unfinished += host.unfinished();
-    attachments_ += host.member_count();
-  }
+  for (const auto& [key, host] : hosts_) unfinished += host.unfinished();
   for (auto& [key, host] : hosts_)
     host.EverySecond(unfinished > kMaxUnfinished ? kMaxUnfinished / std::ssize(hosts_) : INT64_MAX);
   has_timer_ = !hosts_.empty();

@@ -12,6 +12,7 @@
 #include "broker/server/shares/share_host.h"
 #include "common/base/types/strong_int.h"
 #include "common/data/metadata/partition.h"
+#include "common/network/rpc/session_account.h"
 #include "conclave/v1/share.pb.h"
 #include "conclave/v1/share_session.pb.h"
 
@@ -22,9 +23,6 @@ namespace conclave::broker {
 // Not thread-safe; use it on the shard's executor, and destroy it after that has stopped.
 class ShareHosts {
  public:
-  static constexpr size_t kMaxHosts = 10'000;
-  // The limit for the partitions of all sessions together.
-  static constexpr size_t kMaxAttachments = 200'000;
   // Above this number of unfinished records, each share partition gets an equal part of it.
   static constexpr int64_t kMaxUnfinished = 1'000'000;
 
@@ -32,9 +30,10 @@ class ShareHosts {
   explicit ShareHosts(ShareContext& context) : context_(context), sender_(context) {}
 
   const ShareContext& context() const { return context_; }
-  // Returns the host for a new member, and starts it if necessary. Errors: those of FindLeader(),
-  // and OVERLOADED.
-  absl::StatusOr<ShareHost*> Open(const v1::ShareSessionOptions& options, const PartitionId& id);
+  // Returns the host for a new member, and starts it if necessary. A new host counts in `account`
+  // until it ends. Errors: those of FindLeader(), and OVERLOADED.
+  absl::StatusOr<ShareHost*> Open(const v1::ShareSessionOptions& options, const PartitionId& id,
+                                  SessionAccount& account);
   void OnMetadata();
   v1::InspectSharePartitionsResponse Inspect(
       const v1::InspectSharePartitionsRequest& request) const;
@@ -45,8 +44,6 @@ class ShareHosts {
   ShareContext& context_;
   ProgressSender sender_;
   std::map<std::pair<std::string, PartitionId>, ShareHost> hosts_;
-  // This is counted anew every second.
-  size_t attachments_ = 0;
   bool has_timer_ = false;
 };
 

@@ -2,7 +2,6 @@
 
 #include <functional>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
@@ -32,13 +31,6 @@ void ShareService::AddMethods(MethodTable& table) {
 }
 
 void ShareService::Accept(Gate& gate, std::unique_ptr<ShareSession::Stream> stream) {
-  if (sessions_.size() >= kMaxSessions) {
-    return stream->Finish(MakeError(
-        v1::SHARE_SESSION_LIMIT_REACHED,
-        absl::StrCat(
-            "this broker already has ", kMaxSessions,
-            " share sessions. Use fewer workers that do more jobs at once, or add brokers")));
-  }
   const uint64_t number = ++last_session_;
   sessions_
       .try_emplace(number, hosts_, gate, std::move(stream),

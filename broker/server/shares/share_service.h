@@ -23,8 +23,6 @@ namespace conclave::broker {
 // Not thread-safe; use it on the shard's executor, and destroy it after that has stopped.
 class ShareService {
  public:
-  static constexpr size_t kMaxSessions = 10'000;
-
   explicit ShareService(ShareContext context) : context_(std::move(context)) {}
 
   void AddMethods(MethodTable& table);

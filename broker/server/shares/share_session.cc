@@ -18,6 +18,9 @@ namespace {
 
 constexpr int32_t kLongestPollMs = 300'000;
 constexpr int32_t kPollAfterErrorMs = 20;
+// The estimated memory of a session, and of each of its partitions.
+constexpr size_t kSessionBytes = 4 << 10;
+constexpr size_t kAttachmentBytes = 1 << 10;
 
 const MethodRule& DeliveryRule() {
   static const auto* const kRule =
@@ -35,7 +38,8 @@ ShareSession::ShareSession(ShareHosts& hosts, Gate& gate, std::unique_ptr<Stream
       on_closed_(std::move(on_closed)),
       is_part_(stream_->context().share_credit != nullptr),
       credit_(is_part_ ? stream_->context().share_credit : std::make_shared<ShareCredit>()),
-      quota_(gate.GuardOf(DeliveryRule(), stream_->context())) {}
+      quota_(gate.GuardOf(DeliveryRule(), stream_->context())),
+      memory_(gate.session_memory(), stream_->context()) {}
 
 // --- Requests of the member
 
@@ -66,8 +70,10 @@ absl::Status ShareSession::Admit(const v1::ShareSessionRequest& request) {
   RETURN_IF_ERROR(
       CheckSessionRequest(request, !options_, poll_ || credit_state_ == CreditState::kEnding));
   if (!options_) options_ = request.open();
-  return stream_->context().guard->Check(v1::ACL_OPERATION_READ, v1::RESOURCE_TYPE_GROUP,
-                                         options_->group());
+  RETURN_IF_ERROR(stream_->context().guard->Check(v1::ACL_OPERATION_READ, v1::RESOURCE_TYPE_GROUP,
+                                                  options_->group()));
+  const absl::Status room = memory_.Resize(kSessionBytes);
+  return room.ok() ? room : MakeError(v1::SHARE_SESSION_LIMIT_REACHED, std::string(room.message()));
 }
 
 absl::Status ShareSession::CheckAccess(const PartitionId& id) {
@@ -93,10 +99,11 @@ absl::Status ShareSession::Add(const v1::ShareSessionPartition& partition) {
   if (!partitions_.contains(id)) {
     RETURN_IF_ERROR(CheckAccess(id));
     ASSIGN_OR_RETURN(const auto held, ParseHeld(partition));
-    ASSIGN_OR_RETURN(ShareHost* const host, hosts_.Open(*options_, id));
+    ASSIGN_OR_RETURN(const auto memory, memory_.Reserve(kAttachmentBytes));
+    ASSIGN_OR_RETURN(ShareHost* const host, hosts_.Open(*options_, id, memory_));
     const PartitionMembers::Name name{stream_->context().login.principal, options_->member_id()};
-    partitions_.emplace(
-        id, Attachment{host, host->EditMembers().Attach(name, *this, held, context_.Now())});
+    partitions_.emplace(id, Attachment{host, host->EditMembers().Attach(name, *this, held,
+                                                                        context_.Now(), memory)});
   }
   const Attachment& attachment = partitions_.at(id);
   attachment.host->EditMembers().Resume(attachment.session);

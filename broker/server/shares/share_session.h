@@ -27,6 +27,7 @@
 #include "common/network/rpc/client.h"
 #include "common/network/rpc/gate.h"
 #include "common/network/rpc/server_stream.h"
+#include "common/network/rpc/session_account.h"
 #include "common/network/rpc/share_methods.h"
 #include "common/network/rpc/share_payloads.h"
 #include "conclave/v1/share_session.pb.h"
@@ -102,6 +103,7 @@ class ShareSession : private MessageHandler<v1::ShareSessionRequest>, private Sh
   const std::shared_ptr<ShareCredit> credit_;
   // Applies the user's quota for fetches.
   const std::shared_ptr<CallGuard> quota_;
+  SessionAccount memory_;
   std::optional<v1::ShareSessionOptions> options_;
   GroupSettingsView settings_;
   std::map<PartitionId, Attachment> partitions_;

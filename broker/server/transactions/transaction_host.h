@@ -22,7 +22,7 @@ class TransactionHost final : public CoordinatorHost {
   // This broker must be the leader of `id`.
   TransactionHost(PartitionId id, const transaction::TransactionConfig& config,
                   transaction::TransactionCoordinator::Counters& counters, OnReply on_reply,
-                  ReplicaSet& replicas, PeerCaller& peers);
+                  ReplicaSet& replicas, PeerCaller& peers, CoordinatorMemory& memory);
 
   Handle<transaction::TransactionCoordinator> Coordinator() { return {*this, coordinator_}; }
   const transaction::TransactionImage& transactions() const { return coordinator_.committed(); }
@@ -30,13 +30,16 @@ class TransactionHost final : public CoordinatorHost {
   absl::Status CheckServing() const { return coordinator_.CheckServing(); }
   // Returns nullptr if the host is not writing markers for this transactional id.
   const MarkerSender* FindSender(const std::string& transactional_id) const;
+  // Return the memory that a request can add. No other request adds any.
+  StateSize GrowthBy(const v1::InitTransactionsRequest& request) const;
+  static StateSize GrowthBy(const v1::VerifyTransactionRequest& request);
 
  private:
   coordinator::Coordinator& state_machine() override { return coordinator_; }
   bool ExecuteActions() override;
-  absl::Status Admit(coordinator::Record& record, FeatureLevel level) const override {
-    return transaction::AdmitRecord(record, level);
-  }
+  absl::Status Admit(coordinator::Record& record, FeatureLevel level) const override;
+  StateSize SizeOf(const std::string& transactional_id) const override;
+  void ListKeys(StateLedger& ledger) override;
   void Write(transaction::WriteMarkers markers);
 
   const OnReply on_reply_;

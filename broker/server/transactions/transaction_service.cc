@@ -36,11 +36,12 @@ std::string DelayOf(const v1::TransactionDescription& summary, const MarkerSende
 
 TransactionService::TransactionService(const transaction::TransactionConfig& config, Random random,
                                        ReplicaSet& replicas, FailoverCaller& controllers,
-                                       PeerCaller& peers)
+                                       PeerCaller& peers, CoordinatorMemory& memory)
     : config_(config),
       random_(random),
       replicas_(replicas),
       peers_(peers),
+      memory_(memory),
       offsets_topic_(group::kGroups, replicas, controllers, peers.executor()),
       coordinators_(transaction::kTransactions,
                     std::bind_front(&TransactionService::MakeHost, this), replicas, controllers,
@@ -59,7 +60,7 @@ std::shared_ptr<TransactionHost> TransactionService::MakeHost(const PartitionId&
   config.first_producer_number = random_.Next();
   return std::make_shared<TransactionHost>(id, config, counters_,
                                            std::bind_front(&TransactionService::OnReply, this),
-                                           replicas_, peers_);
+                                           replicas_, peers_, memory_);
 }
 
 size_t TransactionService::CountIds() const {
@@ -110,13 +111,22 @@ absl::StatusOr<TransactionHost*> TransactionService::HostOf(ProducerId producer)
 
 template <class Response, class Request>
 void TransactionService::Call(const absl::StatusOr<TransactionHost*>& host, const Request& request,
-                              Done<Response> done) {
+                              Done<Response> done, const std::string& user) {
   if (!host.ok()) return done(host.status());
-  requests_[++last_request_] = [done = std::move(done)](transaction::Reply reply) {
-    if (!reply.status.ok()) return done(reply.status);
-    done(std::get<Response>(std::move(reply.response)));
+  const auto start = [&](const StateLedger::Admission& admission) {
+    requests_[++last_request_] = [done, admission](transaction::Reply reply) {
+      if (!reply.status.ok()) return done(reply.status);
+      done(std::get<Response>(std::move(reply.response)));
+    };
+    (*host)->Coordinator()->Handle(last_request_, request, (*host)->Now());
   };
-  (*host)->Coordinator()->Handle(last_request_, request, (*host)->Now());
+  if constexpr (requires { (*host)->GrowthBy(request); }) {
+    const absl::Status room = (*host)->RunWithinBudget(request.transactional_id(), user,
+                                                       (*host)->GrowthBy(request), start);
+    if (!room.ok()) done(room);
+  } else {
+    start(nullptr);
+  }
 }
 
 void TransactionService::OnReply(transaction::Reply reply) {
@@ -125,21 +135,22 @@ void TransactionService::OnReply(transaction::Reply reply) {
 
 template <class Request, class Response>
 void TransactionService::AddCall(MethodTable& table, const Method<Request, Response>& method) {
-  table.Unary(method, peers_.executor(),
-              [this](const Request& request, const RequestContext&, Responder<Response> respond) {
-                if constexpr (requires { request.cluster_id(); }) {
-                  if (absl::Status ours = peers_.CheckCluster(request.cluster_id()); !ours.ok())
-                    return respond(ours);
-                }
-                auto done = [respond](absl::StatusOr<Response> r) mutable {
-                  respond(std::move(r));
-                };
-                if constexpr (requires { request.transactional_id(); }) {
-                  Call<Response>(HostOf(request.transactional_id()), request, done);
-                } else {
-                  Call<Response>(HostOf(ProducerId(request.producer_id())), request, done);
-                }
-              });
+  const bool is_for_users = MethodRule(method.name).access().callers() == v1::AccessRule::USERS;
+  table.Unary(
+      method, peers_.executor(),
+      [=, this](const Request& request, const RequestContext& caller, Responder<Response> respond) {
+        if constexpr (requires { request.cluster_id(); }) {
+          if (absl::Status ours = peers_.CheckCluster(request.cluster_id()); !ours.ok())
+            return respond(ours);
+        }
+        auto done = [respond](absl::StatusOr<Response> r) mutable { respond(std::move(r)); };
+        if constexpr (requires { request.transactional_id(); }) {
+          Call<Response>(HostOf(request.transactional_id()), request, done,
+                         is_for_users ? OwnerNameOf(caller) : "");
+        } else {
+          Call<Response>(HostOf(ProducerId(request.producer_id())), request, done);
+        }
+      });
 }
 
 absl::StatusOr<v1::FindCoordinatorResponse> TransactionService::Find(

@@ -30,7 +30,8 @@ class TransactionService {
  public:
   // `controllers` must call back on the executor of `peers`. `random` must differ in each process.
   TransactionService(const transaction::TransactionConfig& config, Random random,
-                     ReplicaSet& replicas, FailoverCaller& controllers, PeerCaller& peers);
+                     ReplicaSet& replicas, FailoverCaller& controllers, PeerCaller& peers,
+                     CoordinatorMemory& memory);
 
   void AddMethods(MethodTable& table);
   // See TransactionCoordinator::SetTimes().
@@ -52,10 +53,11 @@ class TransactionService {
   absl::Status CheckId(const std::string& transactional_id) const;
   absl::StatusOr<TransactionHost*> HostOf(const std::string& transactional_id);
   absl::StatusOr<TransactionHost*> HostOf(ProducerId producer) const;
-  // Passes a request to the coordinator of `host`.
+  // Passes a request to the coordinator of `host`. `user` becomes the owner of a new transactional
+  // id.
   template <class Response, class Request>
   void Call(const absl::StatusOr<TransactionHost*>& host, const Request& request,
-            Done<Response> done);
+            Done<Response> done, const std::string& user = "");
   // Adds a method that needs nothing but its coordinator.
   template <class Request, class Response>
   void AddCall(MethodTable& table, const Method<Request, Response>& method);
@@ -76,6 +78,7 @@ class TransactionService {
   Random random_;
   ReplicaSet& replicas_;
   PeerCaller& peers_;
+  CoordinatorMemory& memory_;
   CoordinatorTopic offsets_topic_;
   transaction::TransactionCoordinator::Counters counters_;
   CoordinatorSet<TransactionHost, transaction::TransactionImage> coordinators_;

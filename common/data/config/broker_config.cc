@@ -13,9 +13,19 @@
 #include "common/data/config/definitions.h"
 #include "common/data/config/live_reader.h"
 #include "common/data/config/topic_config.h"
+#include "common/data/feature/release.h"
 
 namespace conclave {
 namespace {
+
+SettingDefinition CoordinatorMemorySetting(const char* key, const std::string& contents) {
+  SettingDefinition definition =
+      Live(SettingScope::kBrokers, BytesSetting(key, 1 << 30, 1 << 20, int64_t{1} << 40, ""));
+  definition.documentation =
+      "Memory of a broker's coordinators for " + contents + ". One user gets at most half of it.";
+  definition.level = kOwnerLevel;
+  return definition;
+}
 
 absl::StatusOr<std::vector<ListenerConfig>> FurtherListeners(const Settings& settings) {
   ASSIGN_OR_RETURN(auto listeners,
@@ -166,6 +176,8 @@ void ReadLiveBrokerSettings(LiveReader read, BrokerConfig& config) {
   read("auto.create.topics.enable", config.auto_create_topics);
   read("num.partitions", config.default_partitions);
   read("request.memory.bytes", config.request_memory_bytes);
+  read("coordinator.stored.bytes", config.coordinator_stored_bytes);
+  read("coordinator.active.bytes", config.coordinator_active_bytes);
   read("grpc.max.connections", config.grpc_max_connections);
   read("grpc.buffer.bytes", config.grpc_buffer_bytes);
   read("kafka.max.connections", config.kafka.max_connections);
@@ -339,8 +351,12 @@ const SettingsSchema& BrokerSettings() {
             Live(kBrokers,
                  BytesSetting(
                      "request.memory.bytes", 512 << 20, 160 << 20, int64_t{1} << 40,
-                     "Memory for the requests in progress, in both protocols. One user gets "
-                     "about half of it.")),
+                     "Memory for the requests in progress and their responses, in both protocols. "
+                     "Sessions get the same amount again. One user gets about half of it.")),
+            CoordinatorMemorySetting("coordinator.stored.bytes",
+                                     "groups, their offsets, and transactional ids"),
+            CoordinatorMemorySetting("coordinator.active.bytes",
+                                     "group members and open transactions"),
             Live(kBrokers,
                  IntegerSetting(
                      "grpc.max.connections", 10000, 100, 1000000,

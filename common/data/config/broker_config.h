@@ -58,6 +58,9 @@ struct BrokerConfig {
   size_t grpc_max_connections = 10'000;
   size_t grpc_buffer_bytes = size_t{512} << 20;
   size_t request_memory_bytes = size_t{512} << 20;
+  // The settings coordinator.stored.bytes and coordinator.active.bytes.
+  size_t coordinator_stored_bytes = size_t{1} << 30;
+  size_t coordinator_active_bytes = size_t{1} << 30;
   bool auto_create_topics = false;
   // The number of partitions of topics that are created on first use.
   int32_t default_partitions = 1;

@@ -33,6 +33,8 @@ inline constexpr FeatureLevel kLinkLevel = 4;
 inline constexpr FeatureLevel kRoleLevel = 4;
 // This level adds share groups.
 inline constexpr FeatureLevel kShareLevel = 5;
+// This level stores which user owns a group or a transactional id.
+inline constexpr FeatureLevel kOwnerLevel = 6;
 // Only programs that are built for tests support this level. It includes all real ones.
 inline constexpr FeatureLevel kTestLevel = 1000;
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "common/base/bytes/utf8.h"
 #include "common/base/error/error.h"
 #include "conclave/v1/errors.pb.h"
 
@@ -18,6 +19,18 @@ namespace {
 constexpr size_t kCopyBelowBytes = 256;
 
 using Owner = std::shared_ptr<const void>;
+
+// An error travels in HTTP/2 headers, of which most clients accept 8 KiB. Its message is there
+// three times: twice in the short form, and once in the long form. Encoding can triple a size.
+constexpr size_t kShortMessageBytes = 900;
+constexpr size_t kLongMessageBytes = 2500;
+
+// Removes the middle of a long text, because an error ends with its advice.
+std::string Shortened(const std::string& text, size_t bytes) {
+  if (text.size() <= bytes) return text;
+  return absl::StrCat(ToValidUtf8(text.substr(0, bytes / 2)), " [", text.size() - bytes,
+                      " bytes left out] ", ToValidUtf8(text.substr(text.size() - bytes / 2)));
+}
 
 }  // namespace
 
@@ -54,13 +67,14 @@ Buffer FromByteBuffer(const grpc::ByteBuffer& bytes) {
 
 grpc::Status ToGrpcStatus(const absl::Status& status) {
   if (status.ok()) return grpc::Status::OK;
-  const v1::Error error = ErrorFromStatus(status);
+  v1::Error error = ErrorFromStatus(status);
   v1::StatusDetails details;
   details.set_code(static_cast<int>(status.code()));
-  details.set_message(error.message());
+  details.set_message(Shortened(error.message(), kShortMessageBytes));
+  error.set_message(Shortened(error.message(), kLongMessageBytes));
   CHECK(details.add_details()->PackFrom(error));
   // gRPC and absl use the same numbers for status codes.
-  return grpc::Status(static_cast<grpc::StatusCode>(status.code()), error.message(),
+  return grpc::Status(static_cast<grpc::StatusCode>(status.code()), details.message(),
                       details.SerializeAsString());
 }
 

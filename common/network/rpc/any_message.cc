@@ -21,6 +21,7 @@ AnyMessage::AnyMessage(MessageType type) : type_(type), proto_(type.prototype->N
 AnyMessage::AnyMessage(const AnyMessage& other) : AnyMessage(other.type_) {
   proto_->CopyFrom(*other.proto_);
   payloads_ = other.payloads_;
+  memory_ = other.memory_;
 }
 
 AnyMessage::AnyMessage(AnyMessage&& other) noexcept = default;

@@ -70,6 +70,9 @@ class AnyMessage {
   const std::vector<Buffer>& payloads() const { return payloads_; }
   // Returns the size of the message and its payloads, in bytes.
   size_t ByteSize() const;
+  // The reservation with which a response counts for its client; may be nullptr. Copies share it.
+  const std::shared_ptr<void>& memory() const { return memory_; }
+  void set_memory(std::shared_ptr<void> memory) { memory_ = std::move(memory); }
   // Access the field `cluster_id`, which the message must have.
   std::string cluster_id() const;
   void set_cluster_id(std::string bytes);
@@ -93,6 +96,7 @@ class AnyMessage {
   MessageType type_;
   std::unique_ptr<google::protobuf::Message> proto_;
   std::vector<Buffer> payloads_;
+  std::shared_ptr<void> memory_;
 };
 
 // Returns the error of `response`, or moves its message out.

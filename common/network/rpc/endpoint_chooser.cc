@@ -33,6 +33,11 @@ void EndpointChooser::Failed(const std::string& endpoint, const absl::Status& st
   current_ = candidates_[next_];
 }
 
+void EndpointChooser::SwitchTo(const std::string& endpoint) {
+  const MutexLock lock(mutex_);
+  current_ = endpoint;
+}
+
 void EndpointChooser::SetLearned(const std::vector<std::string>& learned) {
   const MutexLock lock(mutex_);
   candidates_ = learned;

@@ -31,6 +31,8 @@ class EndpointChooser {
   // Reports that a request to `endpoint` has failed. Does nothing if the chooser has already
   // switched to another endpoint.
   void Failed(const std::string& endpoint, const absl::Status& status);
+  // Switches to an endpoint that is known to be the right one.
+  void SwitchTo(const std::string& endpoint);
 
  private:
   const std::vector<std::string> endpoints_;

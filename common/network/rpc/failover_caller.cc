@@ -79,7 +79,8 @@ class FailoverCaller::Pending : public std::enable_shared_from_this<Pending> {
     const auto& history = shared_->options.broker_history;
     const CallOptions options{
         .deadline = std::min(deadline_, now + shared_->options.attempt_timeout),
-        .caller = history ? WithBrokerHistory(caller_, history()) : caller_};
+        .caller = history ? WithBrokerHistory(caller_, history()) : caller_,
+        .connection = shared_->options.connection};
     is_late_retry_ = ++attempts_ > 1 && now + kLongestRetryPause >= deadline_;
     const std::string endpoint = shared_->chooser->current();
     shared_->transport.Call(endpoint, method_, request_, options, shared_->executor,

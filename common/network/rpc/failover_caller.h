@@ -45,6 +45,8 @@ class FailoverCaller {
     // Set by a broker that calls controllers. Returns its current Caller.broker_history, and is
     // called on the executor.
     std::function<std::string()> broker_history = {};
+    // See CallOptions::connection.
+    int connection = 0;
   };
 
   FailoverCaller(Transport& transport, Executor& executor, std::vector<std::string> endpoints,

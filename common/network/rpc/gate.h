@@ -36,9 +36,17 @@ class Gate {
   // The memory for the requests in progress, in all protocols; see RequestAccount. A broker sets
   // the limit to request.memory.bytes.
   FairBudget& request_memory() { return request_memory_; }
+  // The memory that sessions and connections keep between requests; see SessionAccount. It has a
+  // limit of the same size.
+  FairBudget& session_memory() { return session_memory_; }
+  void SetMemoryLimits(size_t bytes) {
+    request_memory_.SetLimit(bytes);
+    session_memory_.SetLimit(bytes);
+  }
 
  private:
   FairBudget request_memory_{size_t{512} << 20};
+  FairBudget session_memory_{size_t{512} << 20};
 };
 
 }  // namespace conclave

@@ -1,5 +1,7 @@
 #include "common/network/rpc/request_account.h"
 
+#include <algorithm>
+
 #include "absl/strings/str_cat.h"
 #include "common/base/budget/request_weight.h"
 #include "common/base/error/error.h"
@@ -15,10 +17,26 @@ constexpr size_t kEmptyRequestWeight = 2 << 10;
 
 }  // namespace
 
+std::string AccountOf(const RequestContext& client) {
+  return client.login.principal == kAnonymousPrincipal ? HostOfPeer(client.peer)
+                                                       : client.login.principal;
+}
+
 RequestAccount::RequestAccount(const FairBudget& budget, const RequestContext& client)
-    : budget_(budget),
-      client_(client.login.principal == kAnonymousPrincipal ? HostOfPeer(client.peer)
-                                                            : client.login.principal) {}
+    : budget_(budget), client_(AccountOf(client)) {}
+
+absl::StatusOr<FairBudget::Reservation> RequestAccount::ReserveForResponse(size_t bytes) {
+  // The weight of the request includes a result of this size.
+  if (bytes <= WeightOfItem(0)) return FairBudget::Reservation();
+  // Serializing makes a second copy. The upper limit lets a single response of any size pass.
+  const size_t weight = std::min(2 * bytes, budget_.limit_bytes() / 4);
+  if (auto reserved = budget_.Reserve(client_, weight)) return reserved;
+  return MakeError(
+      v1::NETWORK_EXCEPTION,
+      absl::StrCat("the node has dropped a response of ", bytes,
+                   " bytes, because it has no more memory for ", client_,
+                   " now. Ask for less at a time, or raise request.memory.bytes on the brokers"));
+}
 
 absl::StatusOr<FairBudget::Reservation> RequestAccount::Reserve(size_t weight) {
   if (weight > kMaxRequestWeight) {

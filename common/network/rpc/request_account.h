@@ -16,9 +16,12 @@ class Descriptor;
 
 namespace conclave {
 
-// Takes memory for the requests of one client from the node's budget (docs/decisions/0061). A
-// client is a user, or a host if it has not logged in. Weights follow
-// common/base/budget/request_weight.h.
+// Returns the name under which a client gets its share of any budget. That is its user, or its host
+// if it has not logged in.
+std::string AccountOf(const RequestContext& client);
+
+// Takes memory for the requests of one client from the node's budget (docs/decisions/0061). Weights
+// follow common/base/budget/request_weight.h.
 //
 // The errors are INVALID_REQUEST for a request that is malformed or too heavy at any time, and
 // OVERLOADED if there is no room for it now. Not thread-safe.
@@ -34,6 +37,10 @@ class RequestAccount {
   // one, unless it is a produce request.
   absl::Status ReserveForStream(const char* method, const Buffer& message,
                                 const google::protobuf::Descriptor& type);
+  // Call this as soon as a response, or a part of it, is built. `bytes` is its serialized size.
+  // After an error, drop the response and send the error. That is NETWORK_EXCEPTION, because the
+  // request may have had an effect. A small response gets nullptr.
+  absl::StatusOr<FairBudget::Reservation> ReserveForResponse(size_t bytes);
   // Counts memory that a request has taken already.
   FairBudget::Reservation Charge(size_t bytes) { return budget_.Charge(client_, bytes); }
 

@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_COMMON_NETWORK_RPC_REQUEST_METRICS_H_
 #define CONCLAVE_COMMON_NETWORK_RPC_REQUEST_METRICS_H_
 
+#include <cstdint>
 #include <span>
 
 #include "common/base/metrics/metric_samples.h"
@@ -10,6 +11,8 @@ namespace conclave {
 
 // Adds the durations and errors of all requests that the table has counted. Thread-safe.
 void AddRequestMetrics(const MethodTable& table, MetricSamples& samples);
+// Adds how often the limit of `setting` has refused a client.
+void AddLimitReached(const char* setting, uint64_t count, MetricSamples& samples);
 
 // The definitions of these metrics, for docs/metrics.md.
 std::span<const Metric* const> RequestMetrics();

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/data/config/listener.h"
+#include "common/network/rpc/request_queue.h"
 
 namespace conclave {
 namespace {
@@ -49,6 +50,28 @@ AnyResponder Counting(const Clock& clock, std::shared_ptr<MethodStatistics> stat
   });
 }
 
+// Returns a responder that counts the memory of the response, or replaces it by an error.
+AnyResponder WithinBudget(RequestAccount account, AnyResponder respond) {
+  return AnyResponder([account = std::move(account),
+                       respond = std::move(respond)](absl::StatusOr<AnyMessage> response) mutable {
+    if (response.ok() && response->memory() == nullptr) {
+      auto memory = account.ReserveForResponse(response->ByteSize());
+      if (!memory.ok()) return respond(memory.status());
+      response->set_memory(*std::move(memory));
+    }
+    respond(std::move(response));
+  });
+}
+
+// Returns a responder that ends the turn of its request.
+AnyResponder Ending(RequestQueue::Turn turn, AnyResponder respond) {
+  if (turn == nullptr) return respond;
+  return AnyResponder([turn = std::move(turn),
+                       respond = std::move(respond)](absl::StatusOr<AnyMessage> response) mutable {
+    respond(std::move(response));
+  });
+}
+
 AnyResponder AnswerWith(std::shared_ptr<UnaryAnswer> answer,
                         std::shared_ptr<const HintRewriter> hints, FairBudget::Reservation memory) {
   return AnyResponder([answer = std::move(answer), hints = std::move(hints),
@@ -62,21 +85,42 @@ AnyResponder AnswerWith(std::shared_ptr<UnaryAnswer> answer,
   });
 }
 
-// Returns an acceptor that parses the requests of a listener and passes them to `operation`.
-AdmittedAcceptor ParsingAcceptor(const AnyMethod& method,
-                                 const std::shared_ptr<AnyHandler>& operation,
-                                 const std::optional<FairBudget>& budget,
+// Parses the requests that one listener receives for one method, and passes them to `operation`.
+struct RequestParser {
+  void Run(const Buffer& bytes, RequestContext context, std::shared_ptr<UnaryAnswer> answer,
+           RequestQueue::Turn turn) const {
+    AnyMessage request(method.request);
+    auto memory =
+        ReserveForCall(budget, method.name, bytes, *request.proto().GetDescriptor(), context);
+    if (!memory.ok()) return answer->Finish(memory.status());
+    if (!request.Parse(bytes)) return answer->Finish(MalformedMessage(method.name));
+    (*operation)(std::move(request), std::move(context),
+                 Ending(std::move(turn), AnswerWith(std::move(answer), hints, *std::move(memory))));
+  }
+
+  AnyMethod method;
+  std::shared_ptr<AnyHandler> operation;
+  std::optional<FairBudget> budget;
+  std::shared_ptr<const HintRewriter> hints = nullptr;
+};
+
+// A request waits in `queue` before it is parsed, because parsing can take long, too.
+AdmittedAcceptor ParsingAcceptor(RequestParser parser, const std::shared_ptr<RequestQueue>& queue,
                                  const MethodTable::Listener& listener) {
+  parser.hints = listener.hints;
   return UnaryAcceptor(
-      [method, operation, budget, hints = listener.hints](Buffer bytes, RequestContext context,
-                                                          std::shared_ptr<UnaryAnswer> answer) {
-        AnyMessage request(method.request);
-        auto memory =
-            ReserveForCall(budget, method.name, bytes, *request.proto().GetDescriptor(), context);
+      [parser, queue](Buffer bytes, RequestContext context, std::shared_ptr<UnaryAnswer> answer) {
+        if (queue == nullptr || context.login.node)
+          return parser.Run(bytes, std::move(context), std::move(answer), nullptr);
+        auto memory = RequestAccount(*parser.budget, context).Reserve(bytes.size());
         if (!memory.ok()) return answer->Finish(memory.status());
-        if (!request.Parse(bytes)) return answer->Finish(MalformedMessage(method.name));
-        (*operation)(std::move(request), std::move(context),
-                     AnswerWith(std::move(answer), hints, *std::move(memory)));
+        queue->Add(AccountOf(context), parser.method.name, context.deadline,
+                   [parser, bytes, context, answer,
+                    memory = *std::move(memory)](absl::StatusOr<RequestQueue::Turn> turn) mutable {
+                     if (!turn.ok()) return answer->Finish(turn.status());
+                     memory.reset();
+                     parser.Run(bytes, std::move(context), std::move(answer), *std::move(turn));
+                   });
       });
 }
 
@@ -88,15 +132,29 @@ void MethodTable::AnyUnary(const AnyMethod& method, Executor& executor, AnyHandl
              method.response.prototype->GetDescriptor());
   const auto rule = RuleOf(method.name, checked_by);
   const auto operation = std::make_shared<AnyHandler>(
-      [rule, &executor, statistics = StatisticsOf(method.name), handle = std::move(handle)](
-          AnyMessage request, RequestContext context, AnyResponder respond) {
+      [rule, &executor, budget = BudgetOf(*rule), statistics = StatisticsOf(method.name),
+       handle = std::move(handle)](AnyMessage request, RequestContext context,
+                                   AnyResponder respond) {
         AnyResponder counting =
             Counting(executor.clock(), statistics, context.guard, std::move(respond));
+        // The weight of a produce request covers its response.
+        if (budget && !context.login.node && rule->name() != "Produce")
+          counting = WithinBudget(RequestAccount(*budget, context), std::move(counting));
         RunGuarded(rule->access(), executor, handle, std::move(request), std::move(context),
                    std::move(counting));
       });
-  Add(method.name, {operation, &executor, rule,
-                    std::bind_front(ParsingAcceptor, method, operation, BudgetOf(*rule))});
+  const auto queue = QueueOf(*rule, executor);
+  Add(method.name,
+      {operation, &executor, rule,
+       std::bind_front(ParsingAcceptor, RequestParser{method, operation, BudgetOf(*rule)}, queue),
+       queue});
+}
+
+std::shared_ptr<RequestQueue> MethodTable::QueueOf(const MethodRule& rule, Executor& executor) {
+  if (!BudgetOf(rule) || rule.access().starts_at_once() || rule.is_part()) return nullptr;
+  std::shared_ptr<RequestQueue>& queue = queues_[&executor];
+  if (queue == nullptr) queue = std::make_shared<RequestQueue>(executor);
+  return queue;
 }
 
 void MethodTable::CallAny(const char* method, AnyMessage request, RequestContext context,
@@ -104,6 +162,16 @@ void MethodTable::CallAny(const char* method, AnyMessage request, RequestContext
   const Entry& entry = FindEntry(method, context);
   context.guard = gate_->GuardOf(*entry.rule, context);
   const LendingScope lending(*entry.executor);
+  if (entry.queue != nullptr) {
+    return entry.queue->Add(
+        AccountOf(context), method, context.deadline,
+        [&operation = OperationOf<AnyHandler>(entry), request = std::move(request), context,
+         respond](absl::StatusOr<RequestQueue::Turn> turn) mutable {
+          if (!turn.ok()) return respond(turn.status());
+          operation(std::move(request), std::move(context),
+                    Ending(*std::move(turn), std::move(respond)));
+        });
+  }
   Executor::Task task = [&operation = OperationOf<AnyHandler>(entry), request = std::move(request),
                          context = std::move(context), respond]() mutable {
     operation(std::move(request), std::move(context), std::move(respond));

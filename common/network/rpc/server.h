@@ -38,12 +38,16 @@ class Descriptor;
 
 namespace conclave {
 
+class RequestQueue;
+
 // The operations that a node offers. An operation is a function that receives a typed request, a
 // RequestContext and a callback for the response, or a function that accepts a typed stream.
 // Services register operations here, and protocols call them. For gRPC, ServerMethods() returns the
 // methods to serve. Another protocol, or a test, uses Call() and Open().
 //
-// The table applies the AccessRule of each method before its operation runs, for all protocols.
+// The table applies the AccessRule of each method before its operation runs, for all protocols. It
+// also lets the unary calls of users take turns (RequestQueue), and counts the memory of their
+// responses.
 //
 // A method may be registered once for each of several executors; see ChooseExecutor().
 //
@@ -182,6 +186,8 @@ class MethodTable {
     Executor* executor = nullptr;
     std::shared_ptr<const MethodRule> rule;
     std::function<AdmittedAcceptor(const Listener&)> make_acceptor;
+    // Is nullptr if calls start at once.
+    std::shared_ptr<RequestQueue> queue = nullptr;
   };
 
   // Implements a typed stream on top of a stream of the Transport.
@@ -249,6 +255,7 @@ class MethodTable {
   std::shared_ptr<const MethodRule> RuleOf(const std::string& method, CheckedBy checked_by) const;
   // Returns nullopt for the methods that only nodes call. Clients must not crowd those out.
   std::optional<FairBudget> BudgetOf(const MethodRule& rule) const;
+  std::shared_ptr<RequestQueue> QueueOf(const MethodRule& rule, Executor& executor);
 
   // Ends the process if the method constant has other message types than the service in the .proto
   // file.
@@ -266,6 +273,7 @@ class MethodTable {
   Scope scope_;
   std::map<std::string, std::vector<Entry>, std::less<>> operations_;
   std::map<std::string, std::shared_ptr<MethodStatistics>> statistics_;
+  std::map<const Executor*, std::shared_ptr<RequestQueue>> queues_;
 };
 
 }  // namespace conclave

@@ -157,6 +157,10 @@ class Server {
   virtual void SetServing(bool serving) = 0;
 };
 
+// The value of CallOptions::connection for the calls that a node makes for its clients. They can be
+// many, so they must not share a connection with sessions, leases and replication.
+inline constexpr int kConnectionForClients = -1;
+
 struct CallOptions {
   // The time at which the call or stream fails with DEADLINE_EXCEEDED. Never() for no limit.
   MonotonicTime deadline = MonotonicTime::Never();

@@ -96,14 +96,14 @@ v1::BrokerLifecycle LifecycleOf(const Broker& broker) {
 
 }  // namespace
 
-v1::DescribeTopicsResponse DescribeTopics(const MetadataImage& image,
-                                          const v1::DescribeTopicsRequest& request,
-                                          const ReplicaReports& reports) {
+v1::DescribeTopicsResponse DescribeTopics(
+    const MetadataImage& image, const v1::DescribeTopicsRequest& request,
+    const ReplicaReports& reports, const std::function<bool(const std::string&)>& is_visible) {
   v1::DescribeTopicsResponse response;
   if (request.names().empty()) {
     std::map<std::string, const Topic*> by_name;
     for (const auto& [id, topic] : image.topics()) {
-      if (!topic->deletion) by_name.emplace(topic->name, &*topic);
+      if (!topic->deletion && is_visible(topic->name)) by_name.emplace(topic->name, &*topic);
     }
     for (const auto& [name, topic] : by_name)
       FillTopic(image, *topic, reports, *response.add_topics());
@@ -118,7 +118,7 @@ v1::DescribeTopicsResponse DescribeTopics(const MetadataImage& image,
           v1::INVALID_REQUEST, absl::StrCat("the request names topic ", name, " more than once")));
       continue;
     }
-    if (const Topic* topic = image.FindTopic(name); topic != nullptr) {
+    if (const Topic* topic = image.FindTopic(name); topic != nullptr && is_visible(name)) {
       FillTopic(image, *topic, reports, out);
       continue;
     }

@@ -249,6 +249,7 @@ class HealthAssessment {
     AddTooManyProducers(broker, description.partition_with_too_many_producers());
     for (const v1::OpenTransaction& open : description.transactions()) AddTransaction(broker, open);
     response_.mutable_findings()->MergeFrom(description.share_findings());
+    response_.mutable_findings()->MergeFrom(description.memory_findings());
     AddFindings(FindDirectoryProblems(in_.image, broker, description));
   }
 

@@ -1,0 +1,40 @@
+#ifndef CONCLAVE_BROKER_GROUP_NAME_PATTERN_H_
+#define CONCLAVE_BROKER_GROUP_NAME_PATTERN_H_
+
+#include <cstddef>
+#include <memory>
+#include <string>
+
+#include "absl/status/statusor.h"
+
+namespace re2 {
+class RE2;
+}
+
+namespace conclave::group {
+
+// A regular expression that a client has sent, in the syntax of RE2. The whole name must match, as
+// in Kafka. Thread-safe.
+class NamePattern {
+ public:
+  // The limit for the length of a new pattern, and for the instructions of its program.
+  static constexpr size_t kMaxCost = 5000;
+
+  // Returns INVALID_REGULAR_EXPRESSION if the pattern is invalid or would need too much time.
+  static absl::StatusOr<NamePattern> Parse(const std::string& text);
+  // Takes a stored pattern, for which an earlier version may have had higher limits. An invalid one
+  // matches nothing.
+  explicit NamePattern(const std::string& text);
+
+  bool Matches(const std::string& name) const;
+  // Returns the number of instructions. In the worst case, each of them runs for each byte of a
+  // name.
+  size_t cost() const;
+
+ private:
+  std::shared_ptr<const re2::RE2> compiled_;
+};
+
+}  // namespace conclave::group
+
+#endif  // CONCLAVE_BROKER_GROUP_NAME_PATTERN_H_

@@ -1,0 +1,76 @@
+#ifndef CONCLAVE_BROKER_SERVER_GROUPS_GROUP_SIZE_H_
+#define CONCLAVE_BROKER_SERVER_GROUPS_GROUP_SIZE_H_
+
+#include <cstddef>
+#include <string>
+#include <type_traits>
+
+#include "broker/group/classic/classic_group.h"
+#include "broker/group/image.h"
+#include "broker/group/topic_view.h"
+#include "broker/server/coordinators/coordinator_memory.h"
+#include "conclave/v1/group.pb.h"
+#include "conclave/v1/share.pb.h"
+#include "conclave/v1/transaction.pb.h"
+
+namespace conclave::broker {
+
+// Estimates the memory of one group, and what a request can add to it. A request that only replaces
+// state adds nothing, so that a running group keeps working at the limit.
+//
+// Not thread-safe. Use it only until the group changes.
+class GroupSize {
+ public:
+  // `stored` and `classic` are nullptr if the group has no such part.
+  GroupSize(const std::string& name, const group::Group* stored, const group::ClassicGroup* classic,
+            const group::TopicView& topics);
+
+  StateSize Measure() const;
+
+  // GroupService does not compile if one of its requests is missing here.
+  StateSize GrowthBy(const v1::MemberMessage& message) const;
+  StateSize GrowthBy(const v1::ConsumerHeartbeatRequest& request) const;
+  StateSize GrowthBy(const v1::ShareHeartbeatRequest& request) const;
+  StateSize GrowthBy(const v1::JoinGroupRequest& request) const;
+  StateSize GrowthBy(const v1::SyncGroupRequest& request) const;
+  StateSize GrowthBy(const v1::CommitOffsetsRequest& request) const;
+  StateSize GrowthBy(const v1::CopyOffsetsRequest& request) const;
+  StateSize GrowthBy(const v1::ResetShareOffsetsRequest& request) const;
+  StateSize GrowthBy(const v1::ClaimShareProgressRequest& request) const;
+  // These requests add nothing, or finish work that must not be refused.
+  template <class Request>
+  static constexpr bool kNeedsNoRoom = std::is_same_v<Request, v1::ClassicHeartbeatRequest> ||
+                                       std::is_same_v<Request, v1::LeaveGroupRequest> ||
+                                       std::is_same_v<Request, v1::FetchOffsetsRequest> ||
+                                       std::is_same_v<Request, v1::DeleteGroupRequest> ||
+                                       std::is_same_v<Request, v1::DeleteOffsetsRequest> ||
+                                       std::is_same_v<Request, v1::DescribeShareOffsetsRequest> ||
+                                       std::is_same_v<Request, v1::DeleteShareOffsetsRequest> ||
+                                       std::is_same_v<Request, v1::EndGroupTransactionRequest> ||
+                                       std::is_same_v<Request, v1::StoreShareProgressRequest>;
+
+ private:
+  using Names = google::protobuf::RepeatedPtrField<std::string>;
+
+  size_t StoredBytes() const;
+  size_t MemberBytes() const;
+  size_t ClassicBytes() const;
+  // Adds the group itself if `growth` creates it.
+  StateSize WithGroup(StateSize growth) const;
+  StateSize GrowthBySubscription(const std::string& member, const Names& topics,
+                                 const std::string& pattern) const;
+  size_t GrowthByOffset(const PartitionId& id, const std::string& metadata) const;
+  size_t GrowthByProgress(const PartitionId& id) const;
+  const group::ClassicMember* FindClassicMember(const std::string& id) const;
+
+  const size_t name_bytes_;
+  const bool exists_;
+  // This is an empty group unless `exists_`.
+  const group::Group& stored_;
+  const group::ClassicGroup* const classic_;
+  const group::TopicView& topics_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_GROUPS_GROUP_SIZE_H_
