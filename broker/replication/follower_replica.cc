@@ -140,14 +140,17 @@ std::optional<FollowerReplica::Ack> FollowerReplica::TakeAck() {
   if (!open_ || !agreed_) return std::nullopt;
   const LogPosition position = log_.position();
   const Offset log_start = log_.log_start();
-  if (acknowledged_round_ == round_ && acknowledged_log_start_ == log_start && !IsNews(position)) {
+  const std::optional<Offset> kept_start = log_.kept_start();
+  if (acknowledged_round_ == round_ && acknowledged_kept_start_ == kept_start &&
+      acknowledged_log_start_ == log_start && !IsNews(position)) {
     return std::nullopt;
   }
   acknowledged_ = position;
   unacknowledged_bytes_ = 0;
   acknowledged_round_ = round_;
   acknowledged_log_start_ = log_start;
-  return Ack{session_, leader_epoch_, position, round_, log_start};
+  acknowledged_kept_start_ = kept_start;
+  return Ack{session_, leader_epoch_, position, round_, log_start, kept_start};
 }
 
 }  // namespace conclave::replication

@@ -27,6 +27,8 @@ class FollowerLog {
   virtual EpochEnd EndOfEpoch(LeaderEpoch epoch) const = 0;
   // The first offset that clients can read. It is durable.
   virtual Offset log_start() const = 0;
+  // See v1::FollowerAck::kept_start_offset.
+  virtual std::optional<Offset> kept_start() const { return std::nullopt; }
   // True if the log has lost records, so that the follower needs a full copy of the leader's log.
   virtual bool needs_full_copy() const = 0;
   // True if the topic's flush policy counts records that are not synced yet. The follower then
@@ -138,11 +140,12 @@ class FollowerReplica {
     LogPosition log;
     Round round;
     Offset log_start{};
+    std::optional<Offset> kept_start{};
   };
   // Returns the next acknowledgement, or nullopt if there is nothing new to report. These events
-  // cause one: a new session, a leadership check, a greater durable offset, and a greater log start
-  // offset. New records that are not synced cause one only if they count under the topic's flush
-  // policy, or if there are many of them.
+  // cause one: a new session, a leadership check, a greater durable offset, and a change of either
+  // start offset. New records that are not synced cause one only if they count under the topic's
+  // flush policy, or if there are many of them.
   std::optional<Ack> TakeAck();
 
   LeaderEpoch leader_epoch() const { return leader_epoch_; }
@@ -168,6 +171,7 @@ class FollowerReplica {
   Round round_;
   Round acknowledged_round_;
   Offset acknowledged_log_start_;
+  std::optional<Offset> acknowledged_kept_start_;
 };
 
 }  // namespace conclave::replication

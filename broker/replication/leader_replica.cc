@@ -136,6 +136,7 @@ LeaderReplica::Answer LeaderReplica::Positioned(const Position& position, Monoto
   }
   follower.broker_epoch = position.broker_epoch;
   follower.session = position.session;
+  follower.kept_start.reset();
   follower.agreed = false;
   follower.log_start = std::max(follower.log_start, position.log_start);
 
@@ -251,13 +252,24 @@ void LeaderReplica::Receiving(BrokerId broker, MonotonicTime now) {
 }
 
 void LeaderReplica::LogStartMoved(BrokerId broker, BrokerEpoch broker_epoch, FetchSession session,
-                                  LeaderEpoch leader_epoch, Offset log_start) {
+                                  LeaderEpoch leader_epoch, Offset log_start,
+                                  std::optional<Offset> kept_start) {
   const auto it = followers_.find(broker);
   if (it == followers_.end() || leader_epoch != state_.leader_epoch ||
       broker_epoch != it->second.broker_epoch || session != it->second.session) {
     return;
   }
   it->second.log_start = std::max(it->second.log_start, log_start);
+  it->second.kept_start = kept_start;
+}
+
+std::optional<std::vector<Offset>> LeaderReplica::KeptStartsOfFollowers() const {
+  std::vector<Offset> starts;
+  for (const auto& [broker, follower] : followers_) {
+    if (!follower.kept_start) return std::nullopt;
+    starts.push_back(*follower.kept_start);
+  }
+  return starts;
 }
 
 Offset LeaderReplica::LogStartOfIsr() const {

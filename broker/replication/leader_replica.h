@@ -157,7 +157,11 @@ class LeaderReplica {
   // session and the leader epoch are those of the follower's last Position. Call this before
   // Acknowledged().
   void LogStartMoved(BrokerId follower, BrokerEpoch broker_epoch, FetchSession session,
-                     LeaderEpoch leader_epoch, Offset log_start);
+                     LeaderEpoch leader_epoch, Offset log_start,
+                     std::optional<Offset> kept_start = std::nullopt);
+  // Returns the last `kept_start` of each follower; nullopt if one has reported none in its
+  // session.
+  std::optional<std::vector<Offset>> KeptStartsOfFollowers() const;
   // Returns the smallest log start offset that the replicas in the ISR have reported, including
   // this one. Every replica that can become the leader from the ISR has deleted all records below
   // it. A follower with a smaller log start offset cannot join the ISR.
@@ -296,6 +300,7 @@ class LeaderReplica {
     // The greatest log start offset that the follower has reported under `broker_epoch`. A full
     // copy resets it.
     Offset log_start;
+    std::optional<Offset> kept_start;
     // Set if the follower has begun with an empty log in this leader epoch. Since then, the leader
     // has removed tombstones only below this offset.
     std::optional<Offset> tombstones_removed_since_empty;

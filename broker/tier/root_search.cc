@@ -14,19 +14,28 @@ namespace conclave::tier {
 namespace {
 
 // Old roots pile up only while the sweep cannot delete them.
-constexpr size_t kMaxListedRoots = 2'000'000;
+constexpr size_t kMaxListedNames = 2'000'000;
 
 }  // namespace
 
+Future<absl::StatusOr<std::vector<ObjectName>>> ListNames(bucket::BucketClient& client,
+                                                          PartitionId partition, ObjectKind kind) {
+  CO_ASSIGN_OR_RETURN(const auto objects,
+                      co_await client.ListAll(FolderOf(partition, kind), kMaxListedNames));
+  std::vector<ObjectName> names;
+  for (const bucket::ObjectInfo& object : objects) {
+    if (const auto name = ObjectName::Parse(object.key.substr(FolderOf(partition).size() + 1)))
+      names.push_back(*name);
+  }
+  co_return names;
+}
+
 Future<absl::StatusOr<std::optional<ObjectName>>> FindNameOfNewestRoot(bucket::BucketClient& client,
                                                                        PartitionId partition) {
-  CO_ASSIGN_OR_RETURN(
-      const auto objects,
-      co_await client.ListAll(FolderOf(partition, ObjectKind::kRoot), kMaxListedRoots));
+  CO_ASSIGN_OR_RETURN(const auto roots, co_await ListNames(client, partition, ObjectKind::kRoot));
   std::optional<ObjectName> newest;
-  for (const bucket::ObjectInfo& object : objects) {
-    const auto name = ObjectName::Parse(object.key.substr(FolderOf(partition).size() + 1));
-    if (name && (!newest || name->IsNewerThan(*newest))) newest = name;
+  for (const ObjectName& name : roots) {
+    if (!newest || name.IsNewerThan(*newest)) newest = name;
   }
   co_return newest;
 }

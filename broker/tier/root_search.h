@@ -2,6 +2,7 @@
 #define CONCLAVE_BROKER_TIER_ROOT_SEARCH_H_
 
 #include <optional>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "broker/tier/format/object_name.h"
@@ -11,6 +12,10 @@
 #include "conclave/v1/tier_records.pb.h"
 
 namespace conclave::tier {
+
+// Returns the names of a partition's objects of one kind. `client` must outlive the future.
+Future<absl::StatusOr<std::vector<ObjectName>>> ListNames(bucket::BucketClient& client,
+                                                          PartitionId partition, ObjectKind kind);
 
 // The newest root of a partition is the last committed one, or continues it. In both functions,
 // the result is nullopt if the partition has no root, and `client` must outlive the future.

@@ -5,8 +5,11 @@
 #include <vector>
 
 #include "absl/strings/str_split.h"
+#include "broker/tier/earlier_owners.h"
+#include "broker/tier/root_search.h"
 #include "common/base/error/coroutine_macros.h"
 #include "conclave/v1/tier_records.pb.h"
+#include "glog/logging.h"
 
 namespace conclave::tier {
 namespace {
@@ -20,7 +23,9 @@ std::optional<ObjectName> NameInKey(const std::string& key) {
 }
 
 // A later commit uses only the objects of this manifest, and those of later generations.
-Future<absl::StatusOr<bool>> IsUnusedForGood(const Manifest& manifest, ObjectName name) {
+Future<absl::StatusOr<bool>> IsUnusedForGood(const Manifest& manifest, const EarlierOwners& earlier,
+                                             ObjectName name) {
+  if (earlier.MustKeep(name)) co_return false;
   const v1::TierPointer& pointer = manifest.pointer();
   if (name.authority.owner == pointer.owner() && name.generation > pointer.generation())
     co_return false;
@@ -39,22 +44,29 @@ Future<absl::Status> Sweep::SweepPartition(Manifest manifest, Scope scope) {
   const Part<v1::TierRoot> root = manifest.RootPart();
   CO_ASSIGN_OR_RETURN(const Buffer bytes, co_await client_.Get(root.key, root.range));
   CO_RETURN_IF_ERROR(root.decode(bytes).status());
+  std::vector<ObjectName> roots;
+  if (owner_.number.value() > 1) {
+    CO_ASSIGN_OR_RETURN(roots,
+                        co_await ListNames(client_, manifest.partition(), ObjectKind::kRoot));
+  }
+  const EarlierOwners earlier(roots, manifest.pointer());
   const auto last_offset =
       scope == Scope::kAll ? std::nullopt : std::optional(Offset(manifest.pointer().log_start()));
   for (const ObjectKind kind : {ObjectKind::kRoot, ObjectKind::kPage, ObjectKind::kRecords}) {
     CO_RETURN_IF_ERROR(co_await SweepFolder(
         FolderOf(manifest.partition(), kind), last_offset,
-        [&manifest](const ObjectName& name) { return IsUnusedForGood(manifest, name); }));
+        [&](const ObjectName& name) { return IsUnusedForGood(manifest, earlier, name); },
+        DeletionReason::kSuperseded));
   }
   co_return absl::OkStatus();
 }
 
 Future<absl::Status> Sweep::PurgeTopic(TopicId topic) {
-  return SweepFolder(FolderOf(topic), std::nullopt, &IsAnyObject);
+  return SweepFolder(FolderOf(topic), std::nullopt, &IsAnyObject, DeletionReason::kTopicPurged);
 }
 
 Future<absl::Status> Sweep::SweepFolder(std::string folder, std::optional<Offset> last_offset,
-                                        IsGarbage is_garbage) {
+                                        IsGarbage is_garbage, DeletionReason reason) {
   std::string page;
   do {
     CO_ASSIGN_OR_RETURN(const bucket::BucketResponse listed, co_await client_.List(folder, page));
@@ -73,6 +85,8 @@ Future<absl::Status> Sweep::SweepFolder(std::string folder, std::optional<Offset
     if (garbage.empty()) continue;
     // A restored cluster may still have the topic that this one has purged.
     CO_RETURN_IF_ERROR(co_await bucket::CheckOwner(client_, owner_));
+    VLOG(1) << "deletes " << garbage.size() << " objects in " << folder << " (reason: " << reason
+            << ")";
     CO_RETURN_IF_ERROR(co_await Delete(garbage));
   } while (!page.empty());
   co_return absl::OkStatus();

@@ -12,6 +12,7 @@
 #include "broker/tier/format/object_name.h"
 #include "broker/tier/manifest.h"
 #include "common/base/executor/future.h"
+#include "common/base/types/deletion_reason.h"
 #include "common/base/types/ids.h"
 #include "common/network/bucket/bucket.h"
 #include "common/network/bucket/bucket_client.h"
@@ -24,7 +25,8 @@ namespace conclave::tier {
 // on a broker that has lost its leadership. docs/decisions/0079-records-in-a-bucket.md says why.
 //
 // Before it deletes objects, it checks that the cluster still owns the bucket. It never deletes an
-// object whose name it does not understand. After an error, start again.
+// object whose name it does not understand, or one that EarlierOwners keeps. After an error, start
+// again.
 //
 // Not thread-safe; use it on the executor of `client`. Both must outlive the futures.
 class Sweep {
@@ -53,7 +55,7 @@ class Sweep {
 
   // Stops after the page on which the first offsets of the objects pass `last_offset`.
   Future<absl::Status> SweepFolder(std::string folder, std::optional<Offset> last_offset,
-                                   IsGarbage is_garbage);
+                                   IsGarbage is_garbage, DeletionReason reason);
   Future<absl::Status> Delete(std::span<const bucket::ObjectInfo> garbage);
 
   bucket::BucketClient& client_;

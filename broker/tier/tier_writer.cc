@@ -39,9 +39,9 @@ Future<absl::Status> TierWriter::CompareWithBucket() {
                       co_await FindNameOfNewestRoot(environment_.client, options_.partition));
   if (!newest) co_return absl::OkStatus();
   // An earlier owner has had a partition with this number, which a restore or a recovery did not
-  // know.
+  // know. The generation 1 tells the sweep to keep its objects; see EarlierOwners.
   if (pointer_.generation() == 0 && newest->authority.owner < options_.authority.owner)
-    co_return co_await Publish(v1::TierRoot(), newest->generation + 1);
+    co_return co_await Publish(v1::TierRoot(), /*generation=*/1);
   // The bucket may have commits that the metadata lacks. If this writer continued its old pointer,
   // the sweep would later delete the records of those commits.
   if (newest->authority > options_.authority || newest->generation > pointer_.generation() + 1) {
@@ -156,6 +156,15 @@ Future<absl::Status> TierWriter::Expire(Retention retention) {
     edit.Unfold(*page);
   }
   co_return co_await Publish(edit.root(), pointer_.generation() + 1);
+}
+
+Future<absl::Status> TierWriter::TurnIntoBackup() {
+  CO_RETURN_IF_ERROR(CheckPrepared());
+  const Manifest manifest(environment_.cache, options_.partition, pointer_);
+  CO_ASSIGN_OR_RETURN(const auto root, co_await manifest.Root());
+  v1::TierRoot backup = *root;
+  backup.set_is_backup(true);
+  co_return co_await Publish(backup, pointer_.generation() + 1);
 }
 
 absl::Status TierWriter::CheckPrepared() const {

@@ -93,6 +93,9 @@ class TierWriter {
   Future<absl::Status> Append(Upload upload);
   // Removes records from the partition for good. Does nothing unless the retention is due.
   Future<absl::Status> Expire(Retention retention);
+  // Declares that the disks of all replicas have the records of the tier, so that it may be
+  // replaced.
+  Future<absl::Status> TurnIntoBackup();
 
   // These three methods replace all records of the tier with one commit. The tier must be a backup,
   // or have no records. The new one begins at `start`. Any other change abandons the replacement,

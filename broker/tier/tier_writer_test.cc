@@ -73,7 +73,7 @@ TEST(TierWriterTest, ANewPartitionReplacesTheTierOfAnEarlierOwner) {
   world.pointer.Clear();
   world.pointer.set_owner(++world.authority.owner);
   world.Fill(1);
-  EXPECT_EQ(world.pointer.generation(), 5);
+  EXPECT_EQ(world.pointer.generation(), 2);
   EXPECT_EQ(world.Keys(ObjectKind::kRecords).size(), 4u);
   EXPECT_EQ(world.Compare(world.pointer), absl::OkStatus());
 }

@@ -92,8 +92,16 @@ void Replica::SetConfig(const TopicConfig& config) {
 // --- The tier
 
 void Replica::SetTier(PartitionTier tier) {
+  // If an operator switches tiering on again, the commit that gives up the tier may be under way.
+  if (tier_.is_leaving && tier.pointer.generation() == tier_.pointer.generation())
+    tier.is_leaving = true;
   tier_ = std::move(tier);
   FollowTierStart();
+}
+
+std::optional<Offset> Replica::kept_start() const {
+  if (!tier_.is_leaving || is_truncating()) return std::nullopt;
+  return std::max(log_->log_start(), wanted_log_start_);
 }
 
 bool Replica::ContinuesTier() const {
@@ -105,7 +113,8 @@ void Replica::ResetForTier(Offset offset, std::optional<LeaderEpoch> epoch_befor
   CHECK(leader_ == nullptr && follower_ == nullptr && !is_truncating()) << name_;
   LOG(WARNING) << name_ << ": the log ends at offset " << log_->log_end()
                << " and does not continue the records in the bucket, which end at offset "
-               << tier_.end() << ". The broker starts a new log at offset " << offset;
+               << tier_.end() << ". The broker starts a new log at offset " << offset
+               << " (reason: " << DeletionReason::kDiverged << ")";
   const Offset first = std::max(set_aside_from, log_->log_start());
   damage_.reset();
   sync_schedule_.Truncated();
@@ -116,16 +125,18 @@ void Replica::ResetForTier(Offset offset, std::optional<LeaderEpoch> epoch_befor
 
 void Replica::FollowTierStart() {
   if (leader_ == nullptr || tier_.is_outdated) return;
-  Offset start = std::min(tier_.start(), high_watermark());
-  if (!tier_.LimitsDeletion()) start = std::max(start, requested_start_);
-  if (start > log_->log_start()) RemoveBefore(start);
+  const Offset start = std::min(tier_.start(), high_watermark());
+  if (start > log_->log_start()) DeleteBefore(start, DeletionReason::kBelowLogStart);
+  if (!tier_.LimitsDeletion() && requested_start_ > log_->log_start())
+    DeleteBefore(requested_start_, requested_reason());
 }
 
 void Replica::FreeUploadedSpace() {
   constexpr uint64_t kMinBytesToRoll = uint64_t{1} << 20;
   if (!tier_.LimitsDeletion() || is_truncating()) return;
   const Offset end = log_->EndOfOldestSegment();
-  if (end <= std::min(tier_.UploadedEnd(), high_watermark())) return RemoveBefore(end);
+  if (end <= std::min(tier_.UploadedEnd(), high_watermark()))
+    return DeleteBefore(end, DeletionReason::kUploaded);
   // A segment that keeps growing would never be uploaded as a whole.
   if (log_->segment_count() == 1 && log_->size_bytes() >= kMinBytesToRoll) log_->Roll();
 }
@@ -153,7 +164,7 @@ void Replica::RequestStart(Offset start) {
   if (tier_.LimitsDeletion()) {
     requested_start_ = std::max(requested_start_, start);
   } else {
-    RemoveBefore(start);
+    DeleteBefore(start, requested_reason());
   }
 }
 
@@ -168,7 +179,8 @@ void Replica::Rewind(Offset offset) {
   CHECK(leader_ == nullptr && follower_ == nullptr && !is_truncating()) << name_;
   if (clock_.Now() < next_rewind_at_) return;
   LOG(WARNING) << name_ << ": sets the records from offset " << offset << " to " << log_->log_end()
-               << " aside, so that the log agrees with the source of its link";
+               << " aside, so that the log agrees with the source of its link (reason: "
+               << DeletionReason::kDiverged << ")";
   const Offset first = std::max(offset, log_->log_start());
   sync_schedule_.Truncated();
   truncation_ =
@@ -369,7 +381,8 @@ RemovalId Replica::RemoveRecords(Offset before, Callback done) {
 void Replica::ApplyRetention() {
   if (tier_.LimitsDeletion()) {
     const Offset uploaded = std::min(tier_.UploadedEnd(), high_watermark());
-    return RemoveBefore(log_->RetentionStart(clock_.WallNow(), uploaded));
+    return DeleteBefore(log_->RetentionStart(clock_.WallNow(), uploaded),
+                        DeletionReason::kUploaded);
   }
   CHECK(leader_ != nullptr);
   // The log start of a linked partition follows that of the source.
@@ -377,8 +390,9 @@ void Replica::ApplyRetention() {
   // An open transaction may have filled the disks, so that its marker cannot be replicated.
   // Retention must not wait for it then.
   const bool accepts_records = options_.space->Check().ok() && leader_->CheckAppendToAll().ok();
-  RemoveBefore(log_->RetentionStart(clock_.WallNow(),
-                                    accepts_records ? last_stable_offset() : high_watermark()));
+  DeleteBefore(log_->RetentionStart(clock_.WallNow(),
+                                    accepts_records ? last_stable_offset() : high_watermark()),
+               DeletionReason::kRetention);
 }
 
 void Replica::CompleteCommits() {
@@ -456,7 +470,8 @@ void Replica::FileChangeFinished(log::FileChange::Kind kind, const char* what,
   } else if (!result.ok()) {
     MaintenanceFailed(kind, what, result);
   } else if (kind == log::FileChange::Kind::kLogStart) {
-    LOG(INFO) << name_ << ": the log start offset moved to " << log_->log_start();
+    LOG(INFO) << name_ << ": the log start offset moved to " << log_->log_start()
+              << " (reason: " << log_start_reason_ << ")";
   }
   if (kind == log::FileChange::Kind::kTruncation) {
     // If the log is already durable, no sync follows that could report this.
@@ -580,7 +595,8 @@ replication::LogPosition Replica::position() const {
 
 void Replica::BeginTruncation(Offset end) {
   LOG(INFO) << name_ << ": truncates the log from offset " << log_->log_end() << " to " << end
-            << ", because the leader has other records there";
+            << ", because the leader has other records there (reason: " << DeletionReason::kDiverged
+            << ")";
   if (end < high_watermark()) {
     LOG(ERROR) << name_ << ": committed records from offset " << end << " to " << high_watermark()
                << " are lost, because the leader does not have them. Either the leader was elected "
@@ -600,6 +616,7 @@ void Replica::BeginReset(Offset offset, const v1::RememberedProducers& producers
   LOG(WARNING)
       << name_ << ": deletes its log, which ends at offset " << log_->log_end()
       << ", and copies the leader's log, which starts at offset " << offset
+      << " (reason: " << DeletionReason::kRecopied << ")"
       << (tier_.HasRecords()
               ? ". The bucket has the earlier records"
               : ". Retention or compaction has removed records there that this replica has missed");
@@ -608,7 +625,10 @@ void Replica::BeginReset(Offset offset, const v1::RememberedProducers& producers
   truncation_ = PendingTruncation::Reset(offset, ProducersFromProto(producers), epoch_before);
 }
 
-void Replica::RemoveBefore(Offset offset) {
+void Replica::RemoveBefore(Offset offset) { DeleteBefore(offset, DeletionReason::kBelowLogStart); }
+
+void Replica::DeleteBefore(Offset offset, DeletionReason reason) {
+  if (offset > wanted_log_start_) log_start_reason_ = reason;
   wanted_log_start_ = std::max(wanted_log_start_, offset);
   MoveLogStart();
 }

@@ -33,6 +33,7 @@
 #include "broker/replication/leader_replica.h"
 #include "common/base/buffer/buffer.h"
 #include "common/base/clock/clock.h"
+#include "common/base/types/deletion_reason.h"
 #include "common/base/types/ids.h"
 #include "common/data/config/topic_config.h"
 #include "common/data/metadata/partition.h"
@@ -195,12 +196,18 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   absl::Status AppendFromTier(const Buffer& batches) { return Append(batches); }
   // The greatest offset that RemoveRecords() has got in this leader epoch.
   Offset requested_start() const { return requested_start_; }
+  // Returns the reason for RequestStart(). Clients cannot delete records of a linked partition.
+  DeletionReason requested_reason() const {
+    return is_linked() ? DeletionReason::kSourceDeleted : DeletionReason::kRequested;
+  }
   // Returns true if records are about to leave the disk.
   bool IsLogStartMoving() const { return wanted_log_start_ > log_->log_start(); }
   // Lets a leader delete the records that the tier has given up. Its followers then do so, too.
   void FollowTierStart();
   // Gives up the oldest segment if it is uploaded, because the disk is short of space.
   void FreeUploadedSpace();
+  // See v1::FollowerAck::kept_start_offset.
+  std::optional<Offset> kept_start() const override;
 
   // --- Links (docs/decisions/0081-links.md) ---
 
@@ -360,6 +367,8 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   void CompleteRequests();
   replication::FlushPolicy WantedFlushPolicy() const;
   void NoteDamage(const absl::Status& status) const;
+  // Deletes the records below `offset` from this disk, as soon as they are durable.
+  void DeleteBefore(Offset offset, DeletionReason reason);
   // Moves the log start towards `wanted_log_start_`, as far as the records below it are durable.
   void MoveLogStart();
 
@@ -394,6 +403,7 @@ class Replica : private replication::LeaderLog, private replication::FollowerLog
   bool is_segment_sync_requested_ = false;
   // The log start that the leader has reported, or that a deletion of records has requested.
   Offset wanted_log_start_;
+  DeletionReason log_start_reason_ = DeletionReason::kBelowLogStart;
   Offset requested_start_;
 
   std::optional<PendingTruncation> truncation_;

@@ -242,7 +242,9 @@ void FollowerStream::HandleAcknowledgement(const v1::FollowerAck& ack) {
     catch_up_.Synced(id, Offset(ack.durable_offset()));
   }
   LeaderReplica& leader = *replica->leader();
-  leader.LogStartMoved(*follower_, epoch_, session, leader_epoch, Offset(ack.log_start_offset()));
+  leader.LogStartMoved(
+      *follower_, epoch_, session, leader_epoch, Offset(ack.log_start_offset()),
+      ack.has_kept_start_offset() ? std::optional(Offset(ack.kept_start_offset())) : std::nullopt);
   leader.Acknowledged(*follower_, epoch_, session, leader_epoch,
                       {Offset(ack.log_end_offset()), Offset(ack.durable_offset())},
                       replication::Round(ack.round()), Now());

@@ -246,6 +246,7 @@ class ReplicationReceiver::LeaderStream : private Stream::Handler {
     ack->set_durable_offset(position->log.durable.value());
     ack->set_round(position->round.value());
     ack->set_log_start_offset(position->log_start.value());
+    if (position->kept_start) ack->set_kept_start_offset(position->kept_start->value());
   }
 
   void Receive(const v1::LeaderPartition& partition, Buffer batches) {

@@ -1,6 +1,7 @@
 #include "broker/server/tiers/led_tier.h"
 
 #include <algorithm>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "broker/server/bucket/bucket_service.h"
@@ -27,9 +28,18 @@ LogFacts FactsOf(const Replica& replica) {
           .stable = replica.last_stable_offset(),
           .tombstones_removed_below = replica.tombstones_removed_below(),
           .requested_start = replica.requested_start(),
+          .requested_reason = replica.requested_reason(),
           .is_log_start_moving = replica.IsLogStartMoving(),
           .size_bytes = replica.log().size_bytes(),
           .local_only_bytes = replica.log().BytesOfSegmentsFrom(replica.tier().end())};
+}
+
+std::vector<Offset> KeptStartsOf(const Replica& leader) {
+  const std::optional<Offset> own = leader.kept_start();
+  auto starts = own ? leader.leader()->KeptStartsOfFollowers() : std::nullopt;
+  if (!starts) return {};
+  starts->push_back(*own);
+  return *std::move(starts);
 }
 
 // Calls `finish` in a later task when `future` is ready.
@@ -97,6 +107,20 @@ bool LedTier::MayGainRecords() const {
          (may_commit_ || tier.pointer.generation() < committed_generation_);
 }
 
+tier::Retention LedTier::LimitsOf(const Replica& replica) const {
+  // The settings of an unconfirmed leader may be outdated, and nobody can correct those of a
+  // deleted topic.
+  const bool trusts_settings =
+      elected_.replicas.lease().Holds(replica) &&
+      elected_.replicas.image().FindVisibleTopic(elected_.id.topic) != nullptr;
+  // The log start of a linked partition follows that of the source.
+  if (!trusts_settings || replica.is_linked()) return {};
+  tier::Retention limits =
+      RetentionOf(replica.config(), facts_, elected_.executor.clock().WallNow());
+  limits.log_start = exit_.log_start();
+  return limits;
+}
+
 std::optional<size_t> LedTier::Check() {
   const Replica& replica = *elected_.Find();
   const PartitionTier& tier = replica.tier();
@@ -114,24 +138,17 @@ std::optional<size_t> LedTier::Check() {
   if (is_free && LacksCutCommits(replica)) return 0;
   if (!may_write) return std::nullopt;
   NoteFlush(replica);
+  exit_.Observe(replica.config().deletes_remote_records, KeptStartsOf(replica));
   const Offset uploaded = tier.mode == TierMode::kNone ? replica.reader().end() : UploadedFor(tier);
   lag_.Observe(uploaded, replica.last_stable_offset(), config_.upload_interval, Now());
   if (!is_free) return std::nullopt;
   if (MayGainRecords()) return 0;
 
   facts_ = FactsOf(replica);
-  // The settings of an unconfirmed leader may be outdated, and nobody can correct those of a
-  // deleted topic.
-  const bool trusts_settings =
-      elected_.replicas.lease().Holds(replica) &&
-      elected_.replicas.image().FindVisibleTopic(elected_.id.topic) != nullptr;
-  // The log start of a linked partition follows that of the source.
-  const tier::Retention limits =
-      trusts_settings && !replica.is_linked()
-          ? RetentionOf(replica.config(), facts_, elected_.executor.clock().WallNow())
-          : tier::Retention();
+  facts_.have_disks_whole_tier = tier.HasRecords() && exit_.DoAllDisksKeep(tier.start());
   const uint64_t waiting_bytes = WaitingBytes(replica);
-  step_ = NextTierStep(tier, facts_, limits, IsUploadDue(replica, waiting_bytes), prefers_upload_);
+  step_ = NextTierStep(tier, facts_, LimitsOf(replica), IsUploadDue(replica, waiting_bytes),
+                       prefers_upload_);
   if (step_.kind == TierStep::Kind::kNothing) {
     failure_ = absl::OkStatus();
     return std::nullopt;
@@ -167,6 +184,7 @@ Future<absl::Status> LedTier::Change(size_t bytes) {
                              : changes.Run(step_, facts_);
   const TierChanges::Result result = co_await running;
   may_commit_ = !result.ok();
+  flush_end_ = std::max(flush_end_, changes.compacted_end());
   prefers_upload_ = kind != TierStep::Kind::kUpload;
   if (!result.ok() || kind == TierStep::Kind::kReplaceBackup || kind == TierStep::Kind::kDropBackup)
     sweeps_.ExpectOrphans(generation);

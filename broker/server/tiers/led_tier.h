@@ -13,6 +13,7 @@
 #include "broker/server/bucket/upload_lag.h"
 #include "broker/server/tiers/elected_replica.h"
 #include "broker/server/tiers/sweep_schedule.h"
+#include "broker/server/tiers/tier_exit.h"
 #include "broker/server/tiers/tier_loader.h"
 #include "broker/server/tiers/tier_plan.h"
 #include "common/base/executor/future.h"
@@ -68,6 +69,8 @@ class LedTier {
   // Returns the estimated size of the records that wait for their upload.
   uint64_t WaitingBytes(const Replica& replica) const;
   void NoteFlush(const Replica& replica);
+  // Returns what the settings of the topic let expire, according to `facts_`.
+  tier::Retention LimitsOf(const Replica& replica) const;
   // Returns true if HasCommitted() needs an answer from the bucket.
   bool LacksCutCommits(const Replica& replica) const;
   Future<absl::Status> LoadCutCommits(v1::TierPointer pointer);
@@ -82,6 +85,7 @@ class LedTier {
   TierLoader loader_;
   UploadLag lag_;
   SweepSchedule sweeps_;
+  TierExit exit_;
 
   // The last flush that this leader has seen, and the offset up to which it must upload for that. A
   // new leader flushes, too, because it does not know how long the records have waited.

@@ -13,6 +13,7 @@
 #include "common/base/error/error.h"
 #include "common/data/record/batch_filter.h"
 #include "conclave/v1/errors.pb.h"
+#include "glog/logging.h"
 
 namespace conclave::broker {
 namespace {
@@ -51,13 +52,20 @@ Future<TierChanges::Result> TierChanges::Confirm() {
 Future<TierChanges::Result> TierChanges::Run(TierStep step, LogFacts log) {
   using enum TierStep::Kind;
   if (step.kind == kUpload) return Upload(log.stable);
-  if (step.kind == kExpire)
-    return Change([retention = step.retention](tier::TierWriter& writer) {
-      return writer.Expire(retention);
-    });
+  if (step.kind == kExpire) return Expire(step.retention, step.reason);
+  if (step.kind == kLeave)
+    return Change([](tier::TierWriter& writer) { return writer.TurnIntoBackup(); });
   const Offset start = std::max(log.local_start, Offset(pointer_.log_start()));
   return step.kind == kReplaceBackup ? Replace(start, log.stable, /*is_backup=*/true)
                                      : Replace(start, start, /*is_backup=*/false);
+}
+
+Future<TierChanges::Result> TierChanges::Expire(tier::Retention retention, DeletionReason reason) {
+  CO_ASSIGN_OR_RETURN(const Replica* const replica, leader_.Get());
+  LOG_IF(INFO, replica->tier().HasRecords())
+      << replica->name() << ": deletes its oldest records in the bucket (reason: " << reason << ")";
+  co_return co_await Change(
+      [retention](tier::TierWriter& writer) { return writer.Expire(retention); });
 }
 
 Future<TierChanges::Result> TierChanges::Upload(Offset end) {
@@ -81,6 +89,10 @@ Future<TierChanges::Result> TierChanges::Replace(Offset start, Offset end, bool 
     CO_ASSIGN_OR_RETURN(replica, leader_.Get());
     if (replica->tombstones_removed_below() > std::max(removed_below, from))
       co_return LogHasChanged();
+    // Compaction may have removed values because of records after `end`. Without those, the new
+    // backup would lack keys that the old one has.
+    end = std::max(end, compacted_end_);
+    if (end > replica->last_stable_offset()) co_return LogHasChanged();
     from = object.end;
     const Result added =
         co_await Change([upload = std::move(object.upload)](tier::TierWriter& writer) mutable {
@@ -110,6 +122,7 @@ Future<absl::StatusOr<TierChanges::Object>> TierChanges::ReadObject(Offset from,
   }
   if (batches.empty()) co_return LogHasChanged();
   CO_ASSIGN_OR_RETURN(replica, leader_.Get());
+  compacted_end_ = std::min(replica->log().compaction().end, replica->reader().end());
   object.upload.producers = ProducersToProto(replica->log().producers().Below(object.end));
   co_return object;
 }

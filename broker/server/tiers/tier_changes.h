@@ -38,6 +38,10 @@ class TierChanges {
   // `log` is the state of the log for which the step was planned.
   Future<Result> Run(TierStep step, LogFacts log);
 
+  // The records that Run() has read may lack values whose successors lie below this offset. A
+  // backup has all their keys only if it reaches the offset.
+  Offset compacted_end() const { return compacted_end_; }
+
  private:
   struct Object {
     tier::TierWriter::Upload upload;
@@ -46,6 +50,7 @@ class TierChanges {
 
   Future<Result> Change(TierWriters::Work work);
   Future<Result> Upload(Offset end);
+  Future<Result> Expire(tier::Retention retention, DeletionReason reason);
   Future<Result> Replace(Offset start, Offset end, bool is_backup);
   // Reads the batches of one object.
   Future<absl::StatusOr<Object>> ReadObject(Offset from, Offset limit);
@@ -54,6 +59,7 @@ class TierChanges {
   const ElectedReplica leader_;
   const v1::TierPointer pointer_;
   const size_t object_bytes_;
+  Offset compacted_end_;
 };
 
 }  // namespace conclave::broker

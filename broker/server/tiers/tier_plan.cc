@@ -20,6 +20,14 @@ tier::Retention RetentionFor(const PartitionTier& tier, const LogFacts& log,
   return retention;
 }
 
+DeletionReason ReasonFor(const tier::Retention& retention, const PartitionTier& tier,
+                         const LogFacts& log, const tier::Retention& limits) {
+  if (retention.log_start <= tier.start()) return DeletionReason::kRetention;
+  if (retention.log_start == log.requested_start) return log.requested_reason;
+  return retention.log_start == limits.log_start ? DeletionReason::kTieringOff
+                                                 : DeletionReason::kBelowLogStart;
+}
+
 bool NeedsNewBackup(const PartitionTier& tier, const LogFacts& log) {
   // This log may have been compacted before the backup got its tombstones.
   return !tier.pointer.is_backup() || tier.end() < log.tombstones_removed_below ||
@@ -34,7 +42,6 @@ Offset UploadedFor(const PartitionTier& tier) {
 
 tier::Retention RetentionOf(const TopicConfig& config, const LogFacts& log, WallTime now) {
   tier::Retention retention;
-  if (config.deletes_remote_records) retention.log_start = log.local_start;
   if (config.retention_age)
     retention.older_than =
         WallTime::FromUnixMillis(now.unix_millis() - config.retention_age->milliseconds());
@@ -50,6 +57,7 @@ TierStep NextTierStep(const PartitionTier& tier, const LogFacts& log, const tier
   using enum TierStep::Kind;
   const bool is_backup = tier.mode == TierMode::kBackup;
   if (tier.pointer.is_backup() && !is_backup) return {kDropBackup};
+  if (log.have_disks_whole_tier) return {kLeave};
   const bool has_new_records =
       tier.mode != TierMode::kNone && log.stable > UploadedFor(tier) && log.stable >= tier.end();
   // The first upload must not begin at records that are about to be deleted.
@@ -58,7 +66,8 @@ TierStep NextTierStep(const PartitionTier& tier, const LogFacts& log, const tier
   if (uploads && is_backup && NeedsNewBackup(tier, log)) return {kReplaceBackup};
   const bool can_append = uploads && log.local_start <= tier.end();
   const tier::Retention retention = RetentionFor(tier, log, limits);
-  if (retention.IsDue(tier.pointer) && !(can_append && prefers_upload)) return {kExpire, retention};
+  if (retention.IsDue(tier.pointer) && !(can_append && prefers_upload))
+    return {kExpire, retention, ReasonFor(retention, tier, log, limits)};
   return {can_append ? kUpload : kNothing};
 }
 

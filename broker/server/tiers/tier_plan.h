@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "broker/tier/retention.h"
+#include "common/base/types/deletion_reason.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
 #include "common/data/config/topic_config.h"
@@ -19,10 +20,13 @@ struct LogFacts {
   Offset tombstones_removed_below = {};
   // See Replica::requested_start() and IsLogStartMoving().
   Offset requested_start = {};
+  DeletionReason requested_reason = DeletionReason::kRequested;
   bool is_log_start_moving = false;
   // The size of the log, and of its segments that have no uploaded records.
   uint64_t size_bytes = 0;
   uint64_t local_only_bytes = 0;
+  // True if the partition leaves the bucket, and each replica keeps all records of the tier.
+  bool have_disks_whole_tier = false;
 };
 
 // The next change of a tier.
@@ -35,12 +39,16 @@ struct TierStep {
     kExpire,
     // The leader replaces the tier by its whole log, as a backup.
     kReplaceBackup,
-    // The leader replaces a backup by an empty tier, because the topic is not compacted any more.
+    // The leader replaces a backup by an empty tier, because the topic needs none any more.
     kDropBackup,
+    // The leader turns the tier into a backup, which the next step drops.
+    kLeave,
   };
 
   Kind kind = Kind::kNothing;
   tier::Retention retention = {};
+  // Why kExpire deletes records.
+  DeletionReason reason = DeletionReason::kRetention;
 };
 
 // Returns the offset below which the records are uploaded. Returns 0 if the tier must first become
@@ -51,8 +59,8 @@ Offset UploadedFor(const PartitionTier& tier);
 tier::Retention RetentionOf(const TopicConfig& config, const LogFacts& log, WallTime now);
 
 // Decides the next change. `limits` comes from RetentionOf(), or is empty if the settings must not
-// be applied. If both an upload and retention are due, `prefers_upload` chooses, so that one that
-// keeps failing does not block the other.
+// be applied. Its `log_start` comes from TierExit. If both an upload and retention are due,
+// `prefers_upload` chooses, so that one that keeps failing does not block the other.
 TierStep NextTierStep(const PartitionTier& tier, const LogFacts& log, const tier::Retention& limits,
                       bool is_upload_due, bool prefers_upload);
 

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "common/data/config/group_config.h"
 #include "common/data/config/topic_config.h"
 #include "common/data/config/units.h"
 
@@ -47,7 +48,8 @@ std::string EffectOf(const std::string& key, const TopicConfig& config) {
     return absl::StrCat("delete the oldest records of partitions that are larger than ",
                         SizeWithUnit(*config.retention_bytes));
   }
-  if (key == kRemoteDeleteOnDisable) return "delete the records that are only in the bucket";
+  if (key == kRemoteDeleteOnDisable)
+    return "delete the records in the bucket, also those that no disk has";
   if (key == "min.compaction.lag.ms") {
     return absl::StrCat("remove replaced records after ",
                         DurationWithUnit(config.compaction->min_lag.milliseconds()));
@@ -100,6 +102,21 @@ std::string DescribeAddedDeletion(const std::map<std::string, std::string>& curr
                             IsLower(after.retention_bytes, before.retention_bytes));
   return absl::StrCat("The brokers would ", absl::StrJoin(effects, ", and "),
                       affects_table ? ". This includes the latest record of a key" : "");
+}
+
+std::string DescribeAddedDeletionOfGroup(const std::map<std::string, std::string>& current,
+                                         const std::map<std::string, std::string>& next) {
+  const ShareGroupConfig before = ResolveShareGroupConfig(current);
+  const ShareGroupConfig after = ResolveShareGroupConfig(next);
+  if (before.dead_letter_topic.empty()) return "";
+  if (after.dead_letter_topic.empty()) {
+    return "The brokers would discard failed records, also those that wait for their dead letters "
+           "now. To keep them, set another topic for dead letters instead";
+  }
+  if (before.copies_dead_records && !after.copies_dead_records) {
+    return "Dead letters would lack the keys and values of their records, also those that wait now";
+  }
+  return "";
 }
 
 }  // namespace conclave

@@ -18,6 +18,11 @@ std::map<std::string, std::string> SettingsToKeepRecords(
 std::string DescribeAddedDeletion(const std::map<std::string, std::string>& current,
                                   const std::map<std::string, std::string>& next);
 
+// Does the same for two sets of stored settings of one group, and the records that have failed in
+// it.
+std::string DescribeAddedDeletionOfGroup(const std::map<std::string, std::string>& current,
+                                         const std::map<std::string, std::string>& next);
+
 }  // namespace conclave
 
 #endif  // CONCLAVE_COMMON_DATA_CONFIG_RETENTION_CHANGES_H_

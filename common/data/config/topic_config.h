@@ -23,6 +23,8 @@ inline constexpr char kDeadLettersEnable[] = "errors.deadletterqueue.group.enabl
 inline constexpr char kFlushPolicy[] = "flush.policy";
 inline constexpr char kRemoteStorageEnable[] = "remote.storage.enable";
 inline constexpr char kRemoteDeleteOnDisable[] = "remote.log.delete.on.disable";
+// Kafka's protocol shows TopicDescription.source_cluster_id as a read-only setting with this key.
+inline constexpr char kLinkSourceClusterId[] = "conclave.link.source.cluster.id";
 
 // All settings that a topic can have.
 const SettingsSchema& TopicSettings();

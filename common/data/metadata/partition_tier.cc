@@ -15,6 +15,15 @@ TierMode TierModeOf(const MetadataImage& image, const Topic& topic) {
   return AsksForUploads(topic.configs) ? TierMode::kTiered : TierMode::kNone;
 }
 
+bool HasRecordsInBucket(const MetadataImage& image, const Topic& topic) {
+  if (!image.bucket().HasTier(topic.id)) return false;
+  for (int32_t i = 0; i < static_cast<int32_t>(topic.partitions.size()); ++i) {
+    const v1::TierPointer& pointer = image.bucket().PointerOf({topic.id, PartitionIndex(i)});
+    if (pointer.log_start() < pointer.end()) return true;
+  }
+  return false;
+}
+
 int32_t BucketOwnerOf(const MetadataImage& image) {
   const v1::BucketRecord& bucket = image.bucket().record();
   const bool may_write = !bucket.is_restoring() && !bucket.is_rehearsal() &&
@@ -32,6 +41,8 @@ PartitionTier PartitionTier::Of(const MetadataImage& image, const Topic& topic,
   const bool is_from_earlier_owner =
       tier.pointer.owner() != 0 && tier.pointer.owner() != BucketOwnerOf(image);
   tier.is_outdated = bucket.is_restoring() || (is_from_earlier_owner && !bucket.is_rehearsal());
+  tier.is_leaving = tier.mode == TierMode::kNone && tier.HasRecords() &&
+                    ResolveTopicConfig(topic.configs, /*replicas=*/1).deletes_remote_records;
   return tier;
 }
 

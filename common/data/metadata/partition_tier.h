@@ -22,6 +22,9 @@ enum class TierMode {
 
 TierMode TierModeOf(const MetadataImage& image, const Topic& topic);
 
+// Returns true if the bucket has records of the topic, for consumers or as a backup.
+bool HasRecordsInBucket(const MetadataImage& image, const Topic& topic);
+
 // Returns the number under which the cluster may write to its bucket. It is 0 without a bucket,
 // during a restore, in a rehearsal, and from a recovery of the quorum until the next claim.
 int32_t BucketOwnerOf(const MetadataImage& image);
@@ -39,7 +42,9 @@ struct PartitionTier {
   // records then move the start of the tier first, and the disks follow.
   bool LimitsDeletion() const { return mode == TierMode::kTiered || HasRecords(); }
   // A disk may give up the records below this offset, because the bucket has them.
-  Offset UploadedEnd() const { return HasRecords() && !is_outdated ? end() : Offset(0); }
+  Offset UploadedEnd() const {
+    return HasRecords() && !is_outdated && !is_leaving ? end() : Offset(0);
+  }
   // Compaction must keep the tombstones from this offset on. Otherwise the bucket would keep the
   // values that they have deleted.
   Offset TombstoneLimit() const;
@@ -55,6 +60,9 @@ struct PartitionTier {
   // True if the bucket may have a newer pointer, after a restore or a recovery of the quorum. The
   // leader must find and commit that one before it serves the partition.
   bool is_outdated = false;
+  // True if the topic has remote.log.delete.on.disable, so that the bucket is about to give up its
+  // records. The disks must then keep all that they have.
+  bool is_leaving = false;
 };
 
 }  // namespace conclave

@@ -37,6 +37,24 @@ absl::Status CheckMayCompact(const MetadataImage& image, const Topic& topic,
   return absl::OkStatus();
 }
 
+std::string DescribeDeletedBackup(const MetadataImage& image, const Topic& topic,
+                                  const ConfigMap& after) {
+  const bool ends_uploads =
+      IsCompacted(topic.configs) && !IsCompacted(after) && !AsksForUploads(after);
+  return ends_uploads && HasRecordsInBucket(image, topic)
+             ? "The brokers would delete the backup in the bucket (cleanup.policy)"
+             : "";
+}
+
+absl::Status DeletionNotAllowed(const std::string& what) {
+  return WithCause(
+      MakeError(v1::POLICY_VIOLATION,
+                absl::StrCat("this change can delete ", what,
+                             ". Nothing was changed. If you want this, repeat the command with "
+                             "--allow-deletion, or the request with allow_deletion")),
+      v1::Error::DELETION_NOT_ALLOWED);
+}
+
 absl::Status CheckHasBucketFor(const MetadataImage& image, const ConfigMap& before,
                                const ConfigMap& after) {
   if (image.bucket().is_set() || AsksForUploads(before) || !AsksForUploads(after))

@@ -26,6 +26,15 @@ absl::Status CheckHasBucketFor(const MetadataImage& image, const ConfigMap& befo
 absl::Status CheckMayCompact(const MetadataImage& image, const Topic& topic,
                              const ConfigMap& after);
 
+// Returns a sentence for operators if the settings `after` would delete the topic's backup in the
+// bucket; otherwise "". DescribeAddedDeletion() describes the effects on the log itself.
+std::string DescribeDeletedBackup(const MetadataImage& image, const Topic& topic,
+                                  const ConfigMap& after);
+
+// Returns the error for a change that lacks `allow_deletion`. `what` continues the sentence "this
+// change can delete".
+absl::Status DeletionNotAllowed(const std::string& what);
+
 // Returns the stored settings of a resource after the request, with values in their canonical form.
 // Returns INVALID_CONFIG for a key or a value that `schema` does not accept, and
 // UNSUPPORTED_VERSION for a setting that needs a higher feature level than `level`.

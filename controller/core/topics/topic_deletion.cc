@@ -116,7 +116,7 @@ class TopicDeleter {
                           ", but the cluster has level ", image_.feature_level());
     }
     if (policy_.retention == Duration()) return absl::StrCat(kDeletedTopicRetentionKey, " is 0");
-    const auto broker = FindBrokerNeedingRoom(topic, reports_);
+    const auto broker = FindBrokerNeedingRoom(image_, topic, reports_);
     if (!broker) return "";
     return absl::StrCat("a disk of broker ", broker->value(), " needs the room; see ",
                         kDeletedTopicFreeBytesKey);

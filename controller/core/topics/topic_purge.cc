@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/data/config/deleted_topic_policy.h"
+#include "common/data/metadata/partition_tier.h"
 #include "controller/core/base/batch_builder.h"
 #include "controller/core/base/deleted_topics.h"
 #include "controller/core/topics/creation_limits.h"
@@ -12,13 +13,16 @@
 namespace conclave::controller {
 
 v1::MetadataRecord PurgeRecord(TopicId id, const std::string& reason) {
+  // The brokers then delete the records with DeletionReason::kTopicPurged.
   v1::MetadataRecord record;
   record.mutable_remove_topic()->set_topic_id(id.ToBytes());
   record.mutable_remove_topic()->set_reason(reason);
   return record;
 }
 
-std::optional<BrokerId> FindBrokerNeedingRoom(const Topic& topic, const ReplicaReports& reports) {
+std::optional<BrokerId> FindBrokerNeedingRoom(const MetadataImage& image, const Topic& topic,
+                                              const ReplicaReports& reports) {
+  if (HasRecordsInBucket(image, topic)) return std::nullopt;
   for (const Partition& partition : topic.partitions) {
     for (const PartitionReplica& replica : partition.replicas) {
       if (reports.NeedsRoom(replica.broker, replica.directory)) return replica.broker;
@@ -39,7 +43,7 @@ Batches PurgeDueTopics(const MetadataImage& image, const ReplicaReports& reports
     if (AwaitsOperator(image, *topic.deletion)) continue;
     if (has_expired) {
       builder.Add(PurgeRecord(id, absl::StrCat(kDeletedTopicRetentionKey, " has passed")));
-    } else if (const auto broker = FindBrokerNeedingRoom(topic, reports)) {
+    } else if (const auto broker = FindBrokerNeedingRoom(image, topic, reports)) {
       builder.Add(
           PurgeRecord(id, absl::StrCat("a disk of broker ", broker->value(), " needs the room")));
     }

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "broker/tier/earlier_owners.h"
 #include "broker/tier/format/object_name.h"
 #include "broker/tier/manifest.h"
 #include "broker/tier/root_search.h"
@@ -181,11 +182,15 @@ absl::Status TierSimulation::CheckRest() {
   if (cluster.pointers.back().end() != world_.source.end().value())
     return absl::InternalError("the tier has not got the whole log");
   const Manifest manifest(world_.cache, world_.partition, cluster.pointers.back());
+  ASSIGN_OR_RETURN(const auto roots,
+                   world_.Wait(ListNames(world_.client, world_.partition, ObjectKind::kRoot)));
+  const EarlierOwners earlier(roots, manifest.pointer());
   for (const ObjectKind kind : {ObjectKind::kRoot, ObjectKind::kPage, ObjectKind::kRecords}) {
     for (const std::string& key : world_.Keys(kind)) {
-      ASSIGN_OR_RETURN(const bool is_used, world_.Wait(manifest.Uses(*ObjectName::Parse(key.substr(
-                                               FolderOf(world_.partition).size() + 1)))));
-      if (!is_used) return absl::InternalError("the sweep has left " + key);
+      const ObjectName name = *ObjectName::Parse(key.substr(FolderOf(world_.partition).size() + 1));
+      ASSIGN_OR_RETURN(const bool is_used, world_.Wait(manifest.Uses(name)));
+      if (!is_used && !earlier.MustKeep(name))
+        return absl::InternalError("the sweep has left " + key);
     }
   }
   return absl::OkStatus();

@@ -1,0 +1,43 @@
+#ifndef CONCLAVE_BROKER_SERVER_TIERS_TIER_EXIT_H_
+#define CONCLAVE_BROKER_SERVER_TIERS_TIER_EXIT_H_
+
+#include <algorithm>
+#include <optional>
+#include <span>
+
+#include "common/base/types/ids.h"
+
+namespace conclave::broker {
+
+// Decides for one leadership how a partition leaves the bucket (remote.log.delete.on.disable).
+// Only a leader that sees the setting change deletes records, and only once. Later, a short disk
+// may be that of a new replica or of a restored cluster. Not thread-safe.
+class TierExit {
+ public:
+  // `kept_starts` has Replica::kept_start() of all replicas. It is empty unless all are known.
+  void Observe(bool is_switched_off, std::span<const Offset> kept_starts) {
+    common_start_.reset();
+    if (!is_switched_off) {
+      may_delete_ = true;
+      log_start_ = Offset();
+    } else if (!kept_starts.empty()) {
+      if (may_delete_) log_start_ = std::ranges::min(kept_starts);
+      may_delete_ = false;
+      common_start_ = std::ranges::max(kept_starts);
+    }
+  }
+
+  // No disk had the records below this offset at the switch, so the tier must give them up.
+  Offset log_start() const { return log_start_; }
+  // Returns true if the topic is switched off, and each disk keeps the records from `offset` on.
+  bool DoAllDisksKeep(Offset offset) const { return common_start_ && *common_start_ <= offset; }
+
+ private:
+  bool may_delete_ = false;
+  Offset log_start_;
+  std::optional<Offset> common_start_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_TIERS_TIER_EXIT_H_
