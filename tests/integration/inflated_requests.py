@@ -12,6 +12,9 @@ from kafka_wire import Codec
 NAME = b"n0000000"
 # With this key in a case, the elements of its list have different names.
 DISTINCT = "distinct"
+# With this key in a case, groups and transactional ids have this name, and metadata is large. The
+# sender replaces the name in each request, so that each one stores something new.
+NEW_NAME = "n#######"
 _MAX_REQUEST_BYTES = 60 << 20
 # The values of other fields, by their names. The rest is 0.
 _VALUES = {
@@ -20,7 +23,7 @@ _VALUES = {
     "generation_id_or_member_epoch": -1, "current_leader_epoch": -1, "timestamp": -1,
     "num_partitions": 1, "replication_factor": 1, "validate_only": 1, "broker_id": 77,
     "node_id": 77, "include_synonyms": 1, "include_documentation": 1, "with_markers": 1,
-    "response_partition_limit": 1 << 30,
+    "response_partition_limit": 1 << 30, "transaction_timeout_ms": 60_000,
     **dict.fromkeys(["member_id", "instance_id", "group_instance_id", "topic_id", "cluster_id",
                      "assignor", "batch", "assignments", "configs"], b""),
 }
@@ -64,6 +67,10 @@ class _Requests:
     def _text(self, case, place, name, longest):
         self._longest[place + "$"] = longest
         usual = b"" if _VALUES.get(name) == b"" else NAME
+        if NEW_NAME in case and name in ("group", "group_id", "transactional_id"):
+            return NEW_NAME.encode()
+        if NEW_NAME in case and name.endswith("metadata"):
+            return b"m" * 4000
         return b"x" * case[place + "$"] if place + "$" in case else usual
 
     @staticmethod

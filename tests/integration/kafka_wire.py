@@ -3,6 +3,7 @@
 import glob
 import io
 import os
+import select
 import socket
 import struct
 import sys
@@ -127,10 +128,21 @@ class KafkaConnection:
 
     def exchange(self, api, version, body, timeout=30):
         """Sends an encoded request, and returns a stream with the body of the response."""
+        self.send(api, version, body)
+        return self.receive(api, version, timeout)
+
+    def has_response(self, timeout):
+        """Waits until a response begins or the connection ends, and leaves the bytes unread."""
+        return bool(select.select([self._socket], [], [], timeout)[0])
+
+    def send(self, api, version, body):
         flexible = version in api.flexible
         frame = struct.pack(">hhih", api.key, version, 1, len(self._client_id)) + self._client_id
         frame += b"\0" * flexible + body
         self._socket.sendall(struct.pack(">i", len(frame)) + frame)
+
+    def receive(self, api, version, timeout):
+        flexible = version in api.flexible
         self._socket.settimeout(timeout)
         with self._socket.makefile("rb") as file:
             length = file.read(4)

@@ -1,9 +1,11 @@
 """Attacks the memory and the connections of nodes after the login (docs/decisions/0061).
 
-The requests come from the definitions of both protocols, so a new field cannot be forgotten. By
-default, the test sends a sample of them. With CONCLAVE_FULL_SIZE=1, it sends all."""
+The requests come from the definitions of both protocols, so a new field or method cannot be
+forgotten. By default, the test sends a sample of the large requests, and short floods. With
+CONCLAVE_FULL_SIZE=1, it sends all of them, and long floods."""
 
 import contextlib
+import itertools
 import os
 import pathlib
 import queue
@@ -15,11 +17,12 @@ import zlib
 
 import grpc
 import h2.connection
+import h2.events
 import h2.exceptions
 
 import test_main
 from conclave_cluster import current_grpc_prefix
-from inflated_requests import DISTINCT, NAME, GrpcRequests, KafkaRequests, TooLarge, delimited
+from inflated_requests import DISTINCT, NAME, NEW_NAME, GrpcRequests, KafkaRequests, TooLarge, delimited
 from kafka_wire import APIS, ERRORS, KafkaConnection
 from manual_cluster import must
 from reflection import Reflected
@@ -33,7 +36,13 @@ CONNECTIONS = 100
 # Some requests take minutes, because the broker asks the controller once for each item. The test
 # gives up on a request after this time. The nodes must serve others in any case.
 PATIENCE_S = 5
-SAMPLE = 1 if os.environ.get("CONCLAVE_FULL_SIZE") else 80
+FULL_SIZE = bool(os.environ.get("CONCLAVE_FULL_SIZE"))
+SAMPLE = 1 if FULL_SIZE else 80
+# The connections of a flood, and the requests on each.
+GRPC_FLOOD = (12, 300) if FULL_SIZE else (3, 50)
+KAFKA_FLOOD = (70, 100) if FULL_SIZE else (12, 5)
+# All floods of a test together may add this much to a node.
+FLOOD_MIB = 600
 # These cases have found faults, so every sample has them.
 ALWAYS = [("FetchOffsets", {".topics[].partitions[]": 99_000}),
           ("CreateTopics", {".topics[].configs[]": 55_000, DISTINCT: True}),
@@ -48,7 +57,11 @@ def memory_mib(node, field):
     return int(re.search(field + r":\s*(\d+)", status).group(1)) // 1024
 
 
-class MemoryTest(unittest.TestCase):
+class AttackedCluster(unittest.TestCase):
+    """The user "nobody" has no permission."""
+
+    SETTINGS = {}
+    USERS = ("nobody",)
 
     def setUp(self):
         self.cluster = cluster = TlsCluster(brokers=1)
@@ -57,12 +70,13 @@ class MemoryTest(unittest.TestCase):
         self.broker.settings.update({
             "broker.threads": 2, "grpc.buffer.bytes": BUFFER_MIB << 20,
             "grpc.max.connections": CONNECTIONS, "kafka.max.connections": CONNECTIONS,
-            "security.connections.per.second": 10_000})
+            "security.connections.per.second": 10_000, **self.SETTINGS})
         cluster.start()
-        must("cert", "client", os.path.join(cluster.dir, "nobody"), "--authority",
-             cluster.authority, "--user", "nobody")
+        for user in self.USERS:
+            must("cert", "client", os.path.join(cluster.dir, user), "--authority",
+                 cluster.authority, "--user", user)
         cluster.must("topic", "create", NAME.decode(), "--partitions", 20)
-        self.contexts = {user: self.context(user) for user in ("admin", "nobody")}
+        self.contexts = {user: self.context(user) for user in ("admin", *self.USERS)}
         self.channels = {user: self.enterContext(grpc.secure_channel(
             self.broker.address, self.credentials(user), [("grpc.enable_http_proxy", 0)]))
             for user in self.contexts}
@@ -91,8 +105,8 @@ class MemoryTest(unittest.TestCase):
         connection.ask("ApiVersions")
         return connection
 
-    def error_of(self, api, source=None, **values):
-        with self.kafka(source=source) as connection:
+    def error_of(self, api, user="admin", source=None, **values):
+        with self.kafka(user, source) as connection:
             return ERRORS[dict(connection.ask(api, **values))["error_code"]]
 
     def commit(self):
@@ -116,8 +130,6 @@ class MemoryTest(unittest.TestCase):
         added = {node.role: memory_mib(node, "VmHWM") - before[node] for node in before}
         self.assertLess(max(added.values()), limit_mib, added)
 
-    # --- Single requests
-
     def assert_serves_others(self):
         """The controller answers the first call, and all shards of the broker answer the second."""
         def is_answered(method):
@@ -126,6 +138,55 @@ class MemoryTest(unittest.TestCase):
 
         for method in ("AdminService/DescribeCluster", "GroupService/ListGroups"):
             wait_until(lambda it=method: is_answered(it), f"{method} is answered", timeout=30)
+
+    def grpc_requests(self):
+        def is_for_users(method):
+            # The only option is `access`. Its tag and its length have four bytes.
+            rule = server.message_class("conclave.v1.AccessRule").FromString(
+                method.GetOptions().SerializeToString()[4:])
+            return rule.callers == rule.USERS
+
+        server = Reflected(self.broker.address, self.credentials("admin"))
+        self.addCleanup(server.close)
+        return [GrpcRequests(method) for method in server.methods() if is_for_users(method)]
+
+    def http2(self, user, source=None):
+        host, port = self.broker.address.split(":")
+        plain = socket.create_connection((host, int(port)), 30, source and (source, 0))
+        connection = self.enterContext(self.contexts[user].wrap_socket(plain, server_hostname=host))
+        client = h2.connection.H2Connection()
+        client.initiate_connection()
+        connection.sendall(client.data_to_send())
+        self.receive(connection, client)
+        return connection, client
+
+    @staticmethod
+    def receive(connection, client):
+        if not (received := connection.recv(65536)):
+            raise ConnectionResetError()
+        events = client.receive_data(received)
+        connection.sendall(client.data_to_send())
+        return events
+
+    def start_call(self, connection, client, path, announced_bytes, data):
+        stream = client.get_next_available_stream_id()
+        client.send_headers(stream, [
+            (":method", "POST"), (":scheme", "https"), (":path", path), (":authority", "broker"),
+            ("content-type", "application/grpc"), ("te", "trailers")])
+        unsent = memoryview(struct.pack(">BI", 0, announced_bytes) + data)
+        while unsent:
+            size = min(client.local_flow_control_window(stream), client.max_outbound_frame_size)
+            if size <= 0:
+                self.receive(connection, client)
+                continue
+            client.send_data(stream, bytes(unsent[:size]))
+            connection.sendall(client.data_to_send())
+            unsent = unsent[size:]
+
+
+class MemoryTest(AttackedCluster):
+
+    # --- Single requests
 
     def inflate(self, kinds, send):
         self.has_given_up = False
@@ -180,49 +241,9 @@ class MemoryTest(unittest.TestCase):
             call.cancel()
             messages.put(None)
 
-        def is_for_users(method):
-            # The only option is `access`. Its tag and its length have four bytes.
-            rule = server.message_class("conclave.v1.AccessRule").FromString(
-                method.GetOptions().SerializeToString()[4:])
-            return rule.callers == rule.USERS
-
-        server = Reflected(self.broker.address, self.credentials("admin"))
-        self.addCleanup(server.close)
-        self.inflate(map(GrpcRequests, filter(is_for_users, server.methods())), send)
+        self.inflate(self.grpc_requests(), send)
 
     # --- Many requests
-
-    def http2(self, user, source=None):
-        host, port = self.broker.address.split(":")
-        plain = socket.create_connection((host, int(port)), 30, source and (source, 0))
-        connection = self.enterContext(self.contexts[user].wrap_socket(plain, server_hostname=host))
-        client = h2.connection.H2Connection()
-        client.initiate_connection()
-        connection.sendall(client.data_to_send())
-        self.receive(connection, client)
-        return connection, client
-
-    @staticmethod
-    def receive(connection, client):
-        if not (received := connection.recv(65536)):
-            raise ConnectionResetError()
-        client.receive_data(received)
-        connection.sendall(client.data_to_send())
-
-    def start_call(self, connection, client, path, announced_bytes, data):
-        stream = client.get_next_available_stream_id()
-        client.send_headers(stream, [
-            (":method", "POST"), (":scheme", "https"), (":path", path), (":authority", "broker"),
-            ("content-type", "application/grpc"), ("te", "trailers")])
-        unsent = memoryview(struct.pack(">BI", 0, announced_bytes) + data)
-        while unsent:
-            size = min(client.local_flow_control_window(stream), client.max_outbound_frame_size)
-            if size <= 0:
-                self.receive(connection, client)
-                continue
-            client.send_data(stream, bytes(unsent[:size]))
-            connection.sendall(client.data_to_send())
-            unsent = unsent[size:]
 
     def test_the_buffers_of_grpc_are_limited(self):
         produce = self.channels["admin"].unary_unary(PRODUCE)
@@ -265,18 +286,6 @@ class MemoryTest(unittest.TestCase):
             stream.cancel()
         wait_until(lambda: self.metric("conclave_request_memory_bytes") < 1 << 20, "the memory is free")
 
-    def test_one_host_cannot_take_all_memory_for_groups(self):
-        def join(group, source):
-            return self.error_of(
-                "JoinGroup", source, version=2, group_id=group, session_timeout_ms=600_000,
-                rebalance_timeout_ms=600_000, protocol_type="consumer", name="range",
-                metadata=bytes(7 << 20))
-
-        with self.within(500):
-            refused = next(group for group in "abcdefghijkl"
-                           if join(group, "127.0.0.9") == "COORDINATOR_NOT_AVAILABLE")
-        self.assertEqual(join(refused, "127.0.0.10"), "NONE")
-
     def test_one_host_cannot_take_all_connections(self):
         def kafka(source):
             self.enterContext(self.kafka("nobody", source))
@@ -292,6 +301,167 @@ class MemoryTest(unittest.TestCase):
                     connect("127.0.0.9")
             connect("127.0.0.10")
         self.assertEqual(self.times_at_limit("grpc.max.connections"), 1)
+
+
+class HostileUserTest(AttackedCluster):
+    """The user "app" has the permissions of an application and of a monitor. The administrator stands
+    for all other users, because it has no privilege in any budget."""
+
+    SETTINGS = {"request.memory.bytes": 160 << 20, "coordinator.stored.bytes": 4 << 20,
+                "coordinator.active.bytes": 128 << 20, "group.initial.rebalance.delay.ms": 0}
+    USERS = ("app",)
+
+    def setUp(self):
+        super().setUp()
+        allow = ("acl", "add", "--user", "app", "--operation")
+        self.cluster.must(*allow, "all", "--group-prefix", "n", "--transactional-id-prefix", "n")
+        for operation in ("read", "write", "describe-configs"):
+            self.cluster.must(*allow, operation, "--topic", NAME.decode())
+        self.cluster.must(*allow, "describe", "--cluster")
+        self.names = (b"n%07d" % number for number in itertools.count(1))
+        wait_until(lambda: self.store_id("app") == "NONE" == self.store_offset("app"), "the user can work")
+        self.cluster.wait_until_healthy()
+
+    def store_offset(self, user, group=None):
+        return self.error_of("OffsetCommit", user, group_id=group or next(self.names), name=NAME,
+                             committed_metadata="m" * 4000, generation_id_or_member_epoch=-1)
+
+    def store_id(self, user, name=None):
+        return self.error_of("InitProducerId", user, transaction_timeout_ms=1000,
+                             transactional_id=(name or next(self.names)) * 400)
+
+    @staticmethod
+    def join(connection, group, metadata, version=2):
+        return dict(connection.ask(
+            "JoinGroup", version=version, group_id=group, session_timeout_ms=1_800_000,
+            rebalance_timeout_ms=1_800_000, protocol_type="other", name="p", metadata=metadata))
+
+    def assert_others_can_start(self):
+        self.assertEqual([node.process.poll() for node in self.cluster.nodes], [None, None])
+        self.assert_serves_others()
+        group = next(self.names)
+        wait_until(lambda: self.store_offset("admin", group) == "NONE", "another user starts a group")
+        self.error_of("DeleteGroups", groups_names=[group])
+
+    # --- Every method, repeated and on many connections
+
+    def flood(self, kinds, send):
+        """`send` gets an endless supply of requests. It registers its connections in a stack."""
+        with self.kafka("app") as connection:
+            # Now a small request can have a large response.
+            joined = self.join(connection, NAME, bytes(7 << 20))
+            synced = connection.ask("SyncGroup", group_id=NAME, generation_id=joined["generation_id"],
+                                    member_id=joined["member_id"], assignment=bytes(1 << 20))
+            self.assertEqual(ERRORS[dict(synced)["error_code"]], "NONE")
+        self.channels["admin"].unary_unary(PRODUCE)(
+            delimited(4, delimited(1, NAME) + delimited(5, delimited(2, bytes(900_000)))))
+        before = {node: memory_mib(node, "VmRSS") for node in self.cluster.nodes}
+        for requests in sorted(kinds, key=lambda it: (it.name.startswith("Delete"), it.name)):
+            for body in dict.fromkeys(requests.encode(case) for case in ({}, {NEW_NAME: True})):
+                with contextlib.ExitStack() as connections:
+                    send(requests, (body.replace(NEW_NAME.encode(), name) for name in self.names), connections)
+                    self.assert_others_can_start()
+                for node, mib in before.items():
+                    self.assertLess(memory_mib(node, "VmHWM") - mib, FLOOD_MIB, (requests.name, node.role))
+        self.assertEqual(self.metric("conclave_broker_active"), 1)
+
+    def test_floods_of_grpc_calls(self):
+        def send(requests, bodies, connections):
+            count, calls = GRPC_FLOOD
+            clients = [self.http2("app", "127.0.0.9") for _ in range(count)]
+            for connection, client in clients:
+                connections.callback(connection.close)
+                with contextlib.suppress(OSError, h2.exceptions.ProtocolError):
+                    for body in itertools.islice(bodies, calls):
+                        self.start_call(connection, client, requests.path, len(body), body)
+            # The client grants no window, so large responses stay at the broker. Some calls wait for
+            # other members, or for a further message.
+            for connection, client in clients:
+                connection.settimeout(1)
+                last = client.highest_outbound_stream_id
+                with contextlib.suppress(OSError, h2.exceptions.ProtocolError):
+                    while not any(isinstance(event, h2.events.ResponseReceived) and event.stream_id == last
+                                  for event in self.receive(connection, client)):
+                        pass
+
+        self.flood(self.grpc_requests(), send)
+
+    def test_floods_of_kafka_requests(self):
+        def send(requests, bodies, connections):
+            count, calls = KAFKA_FLOOD
+            clients = [connections.enter_context(self.kafka("app", "127.0.0.9")) for _ in range(count)]
+            for client in clients:
+                with contextlib.suppress(OSError):
+                    for body in itertools.islice(bodies, calls):
+                        client.send(requests.api, requests.version, body)
+            for client in clients:
+                if not client.has_response(PATIENCE_S):
+                    break
+
+        self.flood([KafkaRequests(api, version) for api in APIS.values()
+                    for version in {api.versions[0], api.versions[-1 if FULL_SIZE else 0]}], send)
+
+    # --- State that stays
+
+    def check_stored_share(self, store):
+        first = next(self.names)
+        self.assertEqual(store("app", first), "NONE")
+        self.assertIn("POLICY_VIOLATION", (store("app") for _ in range(300)))
+        # The state is beyond the new limit. It must load all the same, and keep its owner.
+        self.broker.kill()
+        self.broker.settings["coordinator.stored.bytes"] = 1 << 20
+        self.broker.start()
+        wait_until(lambda: self.metric('conclave_coordinator_memory_bytes{setting="coordinator.stored.bytes"}')
+                   > 2_000_000, "the state is loaded")
+        [finding] = self.cluster.wait_until_healthy()["findings"]
+        self.assertEqual(finding["problem"], "coordinator_memory")
+        self.assertIn("User:app", finding["what"])
+        wait_until(lambda: store("app") == "POLICY_VIOLATION", "the user still has no room")
+        wait_until(lambda: store("app", first) == "NONE", "what exists keeps working")
+        wait_until(lambda: store("admin") == "NONE", "another user has room")
+
+    def test_one_user_cannot_take_all_memory_for_offsets(self):
+        self.check_stored_share(self.store_offset)
+
+    def test_one_user_cannot_take_all_memory_for_transactional_ids(self):
+        self.check_stored_share(self.store_id)
+
+    def test_one_user_cannot_take_all_memory_for_members(self):
+        def join(user, source, size):
+            with self.kafka(user, source) as connection:
+                return ERRORS[self.join(connection, next(self.names), bytes(size))["error_code"]]
+
+        with self.within(200):
+            self.assertIn("COORDINATOR_NOT_AVAILABLE", (join("app", f"127.0.0.{9 + i}", 7 << 20) for i in range(4)))
+        self.assertEqual(join("admin", "127.0.0.9", 7 << 20), "NONE")
+
+    def test_members_that_never_use_their_ids_count(self):
+        self.cluster.must("config", "set", f"coordinator.active.bytes={1 << 20}")
+        with self.kafka("app") as connection:
+            codes = (self.join(connection, b"n%d" % (i // 500), b"", version=4)["error_code"] for i in range(20_000))
+            self.assertIn("COORDINATOR_NOT_AVAILABLE", map(ERRORS.get, codes))
+
+    def test_one_user_cannot_take_all_memory_for_sessions(self):
+        def open_session(user):
+            connection = self.enterContext(self.kafka(user))
+            response = connection.exchange(fetch.api, fetch.version, body)
+            return len(response.read()) > 1000
+
+        fetch = KafkaRequests(APIS["Fetch"], 7)
+        body = fetch.encode({".topics[]": 20_000, ".forgotten_topics_data[]": 0, DISTINCT: True})
+        for _ in range(6):
+            with contextlib.suppress(OSError):
+                open_session("app")
+        refusals = self.times_at_limit("request.memory.bytes")
+        self.assertGreater(refusals, 0)
+        self.assertTrue(open_session("admin"))
+        self.assertEqual(self.times_at_limit("request.memory.bytes"), refusals)
+
+    def test_a_long_error_reaches_its_client_and_ends_nothing(self):
+        with self.assertRaisesRegex(grpc.RpcError, "bytes left out"):
+            self.channels["admin"].unary_unary("/conclave.v1.LinkService/GetLinks")(
+                delimited(2, "\u00e4".encode() * 20_000), timeout=30)
+        self.assert_others_can_start()
 
 
 if __name__ == "__main__":

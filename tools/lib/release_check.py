@@ -28,6 +28,8 @@ PARTS = {
     "address-sanitizer": "tools/lib/checks address",
     "thread-sanitizer": "tools/lib/checks threads",
     "fuzzer": "tests/compat/fuzz",
+    "memory": ". tools/lib/common.sh; run_bazel test //tests/integration:memory_test "
+              "--test_env=CONCLAVE_FULL_SIZE=1 --test_arg=HostileUserTest --test_timeout=3600",
     "simulation": "tools/simulate --seconds 1800",
     "link-simulation": "tools/simulate --link --seconds 600",
     "soak": 'tools/soak --minutes 30 --dir "$OUTPUT"',
