@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "broker/group/coordinator_harness.h"
+#include "broker/group/partition_protos.h"
 
 namespace conclave::group {
 namespace {
@@ -532,6 +533,30 @@ TEST(OffsetsRetentionTest, AShortRetentionCountsFromTheLastCommitWithoutMembers)
   EXPECT_EQ(harness.Fetched(harness.Fetch("g")), 2);
   harness.Wait(Duration::Seconds(60));
   EXPECT_EQ(harness.Fetched(harness.Fetch("g")), std::nullopt);
+}
+
+TEST_F(OffsetsTest, AnAbsentLeaderEpochIsNotEpochZero) {
+  v1::CommitOffsetsRequest commit;
+  commit.set_group("g");
+  commit.set_member_epoch(-1);
+  commit.add_offsets()->set_topic("t");
+  for (const int expected : {-1, 0}) {
+    harness.coordinator->CommitOffsets(harness.NewRequest(), commit, harness.now);
+    harness.Run();
+    const auto& fetched =
+        std::get<v1::FetchOffsetsResponse>(harness.ReplyTo(harness.Fetch("g"))->response);
+    EXPECT_TRUE(fetched.offsets(0).has_leader_epoch());
+    EXPECT_EQ(fetched.offsets(0).leader_epoch(), expected);
+    commit.mutable_offsets(0)->set_leader_epoch(0);
+  }
+}
+
+TEST_F(OffsetsTest, TheAmbiguousEpochOfAnOldVersionStaysAbsent) {
+  StoredOffset old;
+  old.leader_epoch.reset();
+  const PartitionId id = harness.P("t", 0);
+  const StoredOffset loaded = ParseOffsetValue(*RecordOfOffset("g", id, old).value).value();
+  EXPECT_FALSE(OffsetToProto(TopicView(), id, &loaded).has_leader_epoch());
 }
 
 }  // namespace

@@ -73,17 +73,10 @@ FollowerReplica::Next FollowerReplica::OnBeginAt(FetchSession session, LeaderEpo
   const Offset log_start = std::max(begin.first_batch, begin.log_start);
   const bool has_missed_tombstones = log_.position().end < begin.tombstones_removed_below;
   if (log_start < high_watermark_ && !has_missed_tombstones) {
-    // The disk of a leader with a tier may have forgotten the epoch in which an unclean election
-    // made the logs differ. The truncation sets all records aside, and the next session starts
-    // anew.
-    if (begin.log_start < begin.first_batch && begin.epoch_before)
-      return OnDivergence(session, leader_epoch, {kNoEpoch, begin.first_batch});
-    open_ = false;
-    return Stopped{MakeError(
-        v1::UNKNOWN_SERVER_ERROR,
-        absl::StrCat("the leader asks to delete this log and to start at offset ",
-                     log_start.value(), ", but records up to offset ", high_watermark_.value(),
-                     " are known to be committed here. Nothing was deleted"))};
+    // An unclean election has made the logs differ, and the leader's disk no longer has the epoch
+    // in which that happened. The truncation sets all records aside, and the next session resets
+    // the log.
+    return OnDivergence(session, leader_epoch, {kNoEpoch, begin.first_batch});
   }
   open_ = false;
   is_resetting_ = true;

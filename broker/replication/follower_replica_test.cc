@@ -84,12 +84,9 @@ class FollowerReplicaTest : public ::testing::Test {
   FakeFollowerLog log_;
 };
 
-TEST_F(FollowerReplicaTest, DeletesCommittedRecordsOnlyIfItHasMissedTombstones) {
+TEST_F(FollowerReplicaTest, ResetsALogThatHasMissedTombstones) {
   FollowerReplica follower = Make("333", 3);
-  FollowerReplica::BeginAt begin{.first_batch = Offset(0), .tombstones_removed_below = Offset(3)};
-  follower.OnBeginAt(follower.Begin().session, LeaderEpoch(5), begin, {});
-  EXPECT_EQ(log_.epochs, "333");
-  begin.tombstones_removed_below = Offset(4);
+  FollowerReplica::BeginAt begin{.first_batch = Offset(0), .tombstones_removed_below = Offset(4)};
   follower.OnBeginAt(follower.Begin().session, LeaderEpoch(5), begin, {});
   follower.OnTruncated(absl::OkStatus());
   EXPECT_EQ(log_.epochs, "");
@@ -238,11 +235,18 @@ TEST_F(FollowerReplicaTest, ALogThatEndsBeforeTheLeadersStartIsReset) {
   EXPECT_EQ(follower.high_watermark(), Offset(9));
   EXPECT_EQ(log_.start, Offset(9));
   EXPECT_EQ(log_.remembered, 1);
-  // If records are known to be committed, the leader has them or has deleted them. The follower
-  // must not delete them because of a wrong message.
-  EXPECT_TRUE(std::holds_alternative<FollowerReplica::Stopped>(
-      follower.OnBeginAt(FetchSession(9), LeaderEpoch(5), {Offset(8)}, {})));
-  EXPECT_EQ(log_.position().end, Offset(9));
+}
+
+// Only a truncation sets records aside, so a reset must never remove committed ones.
+TEST_F(FollowerReplicaTest, CommittedRecordsAfterTheStartOfAnUncleanLeaderAreTruncated) {
+  FollowerReplica follower = Make("1122", 4);
+  const FollowerReplica::BeginAt begin{Offset(3), Offset(3),
+                                       /*tombstones_removed_below=*/Offset(4)};
+  follower.OnBeginAt(follower.Begin().session, LeaderEpoch(5), begin, {});
+  follower.OnTruncated(absl::OkStatus());
+  EXPECT_EQ(log_.position().end, Offset(0));
+  follower.OnBeginAt(follower.Begin().session, LeaderEpoch(5), begin, {});
+  EXPECT_EQ(log_.start, Offset(3));
 }
 
 TEST_F(FollowerReplicaTest, CommittedRecordsAfterTheTierOfAnUncleanLeaderAreTruncated) {
@@ -263,8 +267,10 @@ TEST_F(FollowerReplicaTest, ALogThatHasLostRecordsIsReplacedAfterTheLeaderAgrees
   EXPECT_FALSE(follower.Begin().needs_full_copy);
   log_.damaged = true;
   // A message of a session that did not ask for a full copy.
-  EXPECT_TRUE(std::holds_alternative<FollowerReplica::Stopped>(
+  EXPECT_TRUE(std::holds_alternative<FollowerReplica::Truncating>(
       follower.OnBeginAt(FetchSession(8), LeaderEpoch(5), {Offset(0)}, {})));
+  follower.OnTruncated(absl::OkStatus());
+  log_.epochs = "1122";
   const auto position = follower.Begin();
   EXPECT_TRUE(position.needs_full_copy);
   EXPECT_EQ(position.log.end, Offset(4));

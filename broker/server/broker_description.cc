@@ -29,6 +29,15 @@ void AddTraffic(ReplicaSet& replicas, v1::DescribeBrokerResponse& response) {
   }
 }
 
+void AddFollowerFailures(const ReplicaSet& replicas, v1::DescribeBrokerResponse& response) {
+  for (const auto& [id, why] : replicas.receiver().Failures()) {
+    v1::FollowerFailure& failure = *response.add_follower_failures();
+    failure.set_topic_id(id.topic.ToBytes());
+    failure.set_partition(id.index.value());
+    failure.set_error(ToValidUtf8(std::string(why.message())));
+  }
+}
+
 v1::DescribeBrokerResponse DescribeShard(Shard& shard, int directory,
                                          const v1::DescribeBrokerRequest& request) {
   const ReplicaSet& replicas = shard.replicas();
@@ -44,6 +53,7 @@ v1::DescribeBrokerResponse DescribeShard(Shard& shard, int directory,
     unreachable.set_broker_id(leader.value());
     unreachable.set_error(std::string(why.message()));
   }
+  AddFollowerFailures(replicas, response);
   for (const auto& [id, failure] : replicas.compactor().failures()) {
     const Replica* replica = replicas.Find(id);
     if (replica == nullptr) continue;

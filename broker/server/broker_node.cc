@@ -16,6 +16,7 @@
 #include "broker/server/metrics/link_metrics.h"
 #include "broker/server/services/cluster_metadata.h"
 #include "broker/server/services/metadata_permissions.h"
+#include "common/base/bytes/utf8.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/config/cluster_settings.h"
@@ -444,6 +445,8 @@ void BrokerNode::DescribeSelf(const v1::DescribeBrokerRequest& request, Permissi
     response.set_broker_id(config_.broker_id.value());
     if (sees_state && environment_.describe_security)
       environment_.describe_security(*response.mutable_security());
+    if (sees_state && session_ != nullptr)
+      response.set_session_problem(ToValidUtf8(session_->problem()));
     if (sees_state) *response.mutable_version() = shards_.DescribeVersion();
     if (const auto report = sees_state ? bucket_.Report() : std::nullopt)
       response.mutable_bucket()->MergeFrom(*report);

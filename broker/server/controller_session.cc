@@ -110,6 +110,7 @@ void ControllerSession::OnMayOpen() { epoch_ ? OpenStream() : Register(); }
 
 void ControllerSession::OnMessage(v1::BrokerHeartbeatReply reply) {
   if (!std::exchange(stream_accepted_, true)) logged_failure_.clear();
+  problem_.clear();
   if (!unanswered_.empty()) {
     answered_sent_at_ = unanswered_.front();
     unanswered_.pop_front();
@@ -162,6 +163,9 @@ void ControllerSession::HandleFailure(const absl::Status& why) {
                  << "; the broker tries again: " << failure;
     logged_failure_ = failure;
   }
+  // A referral to the active controller must not hide why that one cannot be reached.
+  if (problem_.empty() || !ErrorFromStatus(why).has_hint())
+    problem_ = "no session with the controller at " + endpoint_ + ": " + Describe(why);
   if (may_be_back) return;
   controllers_.Failed(endpoint_, why);
   endpoint_ = controllers_.current();

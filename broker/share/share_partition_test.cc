@@ -237,5 +237,12 @@ TEST_F(SharePartitionTest, DeliveriesPauseWhileTheCoordinatorDoesNotAnswer) {
   EXPECT_EQ(Get(3, 1), "1-1x1");
 }
 
+TEST_F(SharePartitionTest, StoresTheLeaderEpochOfAnEndThatHadNone) {
+  Lead({}, 10);
+  partition_->LogTruncated({Offset(0), LeaderEpoch(7)});
+  Store();
+  EXPECT_EQ(progress_.end.epoch, LeaderEpoch(7));
+}
+
 }  // namespace
 }  // namespace conclave::share

@@ -9,7 +9,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
+#include "common/base/executor/future.h"
 #include "common/network/rpc/admin_methods.h"
+#include "common/network/rpc/controller_methods.h"
 #include "controller/balance/balance_status.h"
 #include "controller/bucket/bucket_status.h"
 #include "controller/core/health/health.h"
@@ -30,27 +32,40 @@ namespace conclave::controller {
 
 namespace {
 
+v1::GetHealthResponse HealthFrom(LeaderRole& leader, Duration silence, const BrokerAnswers& brokers,
+                                 const BrokerAnswers& fenced,
+                                 const ControllerAnswers& controllers) {
+  const MetadataImage& image = leader.core().committed();
+  v1::GetHealthResponse health = AssessHealth(
+      {image, leader.core().reports(), leader.core().FencedReasons(), leader.DescribeQuorum(),
+       silence, brokers, leader.core().other_histories(), controllers, fenced});
+  for (const auto& findings :
+       {FindBalanceProblems(leader.balancer().status()), FindRackProblems(image),
+        FindSettingProblems(image), FindBucketProblems(image, brokers),
+        FindLinkProblems(image, brokers),
+        FindSecurityProblems(image.security(), brokers, controllers),
+        FindVersionProblems(
+            image, ListNodeVersions(image, leader.DescribeQuorum(), brokers, controllers))}) {
+    health.mutable_findings()->Add(findings.begin(), findings.end());
+  }
+  return health;
+}
+
 void GetHealth(LeaderRole& leader, Duration silence, Responder<v1::GetHealthResponse> respond) {
-  AskAllNodes(
-      leader.core().committed(), leader.DescribeQuorum(), leader.transport(), leader.executor(),
-      [&leader, silence, respond](const BrokerAnswers& brokers,
-                                  const ControllerAnswers& controllers) mutable {
-        if (!leader.core().active()) return respond(leader.NotController());
-        const MetadataImage& image = leader.core().committed();
-        v1::GetHealthResponse health = AssessHealth(
-            {image, leader.core().reports(), leader.core().FencedReasons(), leader.DescribeQuorum(),
-             silence, brokers, leader.core().other_histories(), controllers});
-        for (const auto& findings :
-             {FindBalanceProblems(leader.balancer().status()), FindRackProblems(image),
-              FindSettingProblems(image), FindBucketProblems(image, brokers),
-              FindLinkProblems(image, brokers),
-              FindSecurityProblems(image.security(), brokers, controllers),
-              FindVersionProblems(
-                  image, ListNodeVersions(image, leader.DescribeQuorum(), brokers, controllers))}) {
-          health.mutable_findings()->Add(findings.begin(), findings.end());
-        }
-        respond(std::move(health));
-      });
+  // Both surveys run at the same time, because each may have to wait for a dead machine.
+  const Future<BrokerAnswers>::Promise fenced;
+  AskFencedBrokers(leader.core().committed(), leader.transport(), leader.executor(),
+                   [fenced](BrokerAnswers answers) { fenced.Set(std::move(answers)); });
+  const auto finish = [&leader, silence, respond, fenced](const BrokerAnswers& brokers,
+                                                          const ControllerAnswers& controllers) {
+    fenced.future().Then([&leader, silence, respond = respond, brokers,
+                          controllers](const BrokerAnswers& answers) mutable {
+      if (!leader.core().active()) return respond(leader.NotController());
+      respond(HealthFrom(leader, silence, brokers, answers, controllers));
+    });
+  };
+  AskAllNodes(leader.core().committed(), leader.DescribeQuorum(), leader.transport(),
+              leader.executor(), finish);
 }
 
 void SurveySettings(LeaderRole& leader, const v1::DescribeSettingsRequest&,
@@ -233,6 +248,11 @@ void AddClusterMethods(MethodTable& table, LeaderRole& leader, raft::RaftNode& r
               VoterChangeHandler(raft, heartbeat_interval));
   methods.Add(admin_methods::kTransferLeader, kSameHistory,
               QuorumStep(raft, heartbeat_interval, &TransferLeader));
+  methods.Add(controller_methods::kReportReferral, kSameHistory,
+              [](LeaderRole& role, const auto& request, auto respond) {
+                role.OnReferral(NodeId(request.node_id()), BrokerId(request.broker_id()));
+                respond(v1::ReportReferralResponse());
+              });
   methods.Add(admin_methods::kDescribeQuorum, kSameQuorum,
               [&raft](LeaderRole& role, const auto&, auto respond) {
                 const auto known = raft.core().leader();

@@ -7,6 +7,8 @@
 #include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/network/rpc/client.h"
+#include "common/network/rpc/controller_methods.h"
 #include "controller/core/base/broker_records.h"
 #include "controller/server/handovers.h"
 #include "controller/server/quorum_requests.h"
@@ -17,6 +19,7 @@ namespace conclave::controller {
 namespace {
 
 constexpr size_t kMaxPendingRequests = 10'000;
+constexpr Duration kReferralTimeout = Duration::Seconds(1);
 
 // The ACLs of a controller that is not active may be old, so it sends this instead of a denial.
 absl::Status NotActive(NodeId node) {
@@ -79,6 +82,7 @@ void LeaderRole::Activate(Term term) {
   LOG(INFO) << "Controller " << node_id_ << " is active in term " << term
             << "; its metadata is at index " << core_.committed().position().index;
   gate_.policy().SetOutdated(absl::OkStatus());
+  stranded_.Clear();
   if (!Append(core_.Activate(term, Now()))) return;
   const auto bootstrap = core_.Bootstrap(cluster_id_, Now());
   if (!bootstrap.ok()) return on_fatal_(bootstrap.status());
@@ -171,6 +175,39 @@ void LeaderRole::ReleaseOnceConfirmed(PendingReplies::Release release) {
   const raft::ReadContext context = reads_.Add(std::move(release));
   if (const absl::Status taken = raft_.ReadIndex(context); !taken.ok())
     OnRead(context, MakeError(v1::OVERLOADED, std::string(taken.message())));
+}
+
+void LeaderRole::OnBrokerContact(BrokerId broker) {
+  if (core_.active()) return stranded_.OnContact(broker, Now().time);
+  const auto leader = raft_.core().leader();
+  if (!leader || raft_.core().role() != raft::Role::kFollower) return;
+  const std::string endpoint = raft_.EndpointOf(*leader);
+  if (endpoint.empty()) return;
+  v1::ReportReferralRequest request;
+  request.set_cluster_id(cluster_id_.ToBytes());
+  request.set_node_id(node_id_.value());
+  request.set_broker_id(broker.value());
+  // The broker's next attempt repeats a report that fails.
+  CallMethod(transport_, endpoint, controller_methods::kReportReferral, request,
+             {.deadline = Now().time + kReferralTimeout, .node = NodeLabel(leader->node)},
+             executor_, [](const absl::StatusOr<v1::ReportReferralResponse>& response) {
+               VLOG_IF(1, !response.ok()) << "cannot report a broker to the active controller: "
+                                          << Describe(response.status());
+             });
+}
+
+void LeaderRole::OnReferral(NodeId voter, BrokerId broker) {
+  const auto* successor = raft_.core().log().voters().Find(voter);
+  if (successor == nullptr || !stranded_.OnReferral(broker, Now().time)) return;
+  if (const absl::Status begun = raft_.TransferLeadership(successor->key); !begun.ok()) {
+    VLOG(1) << "cannot hand over before the next referral: " << begun;
+    return;
+  }
+  stranded_.OnHandOver(Now().time);
+  LOG(WARNING) << "This controller hands over to controller " << voter << ", because broker "
+               << broker
+               << " reaches that one but not this one. Check the network and the firewall from the "
+                  "brokers to this controller";
 }
 
 absl::Status LeaderRole::CheckCluster(const std::string& bytes) const {
@@ -266,6 +303,7 @@ absl::Status LeaderRole::CheckHistory(const v1::BrokerHeartbeat& heartbeat) cons
 absl::Status LeaderRole::OpenSession(const v1::BrokerHeartbeat& first) {
   // A broker of another cluster may have the same id as one of this cluster.
   RETURN_IF_ERROR(CheckCluster(first.cluster_id()));
+  OnBrokerContact(BrokerId(first.broker_id()));
   RETURN_IF_ERROR(CheckHistory(first));
   const absl::Status opened =
       core_.StreamOpened(BrokerId(first.broker_id()), BrokerEpoch(first.broker_epoch()), Now());
@@ -278,6 +316,7 @@ absl::StatusOr<v1::BrokerHeartbeatReply> LeaderRole::Heartbeat(
   RETURN_IF_ERROR(CheckHistory(heartbeat));
   if (!core_.active() || raft_.core().role() != raft::Role::kLeader) return NotController();
   const controller::Now now = Now();
+  stranded_.OnContact(BrokerId(heartbeat.broker_id()), now.time);
   auto change = core_.Heartbeat(heartbeat, now, now.time - raft_.core().MajorityContact());
   if (!change.ok()) return WithLeader(change.status());
   if (!Append(change->batches)) return NotController();

@@ -46,6 +46,9 @@ void MethodRegistrar::CheckDeclaration(const AnyMethod& method, bool checks_item
 void MethodRegistrar::AddAny(const AnyMethod& method, Callers callers, AnyHandler handle) {
   auto checked = [&leader = leader_, callers, handle = std::move(handle)](
                      AnyMessage request, RequestContext context, AnyResponder respond) {
+    if (const auto* registration = request.As<v1::RegisterBrokerRequest>();
+        registration != nullptr && leader.CheckCluster(registration->cluster_id()).ok())
+      leader.OnBrokerContact(BrokerId(registration->broker_id()));
     const absl::Status accepted = CheckCaller(leader, callers, request.cluster_id(), context);
     if (!accepted.ok()) return respond(accepted);
     handle(std::move(request), std::move(context), std::move(respond));

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 
@@ -47,6 +48,27 @@ v1::QuorumMember DescribeMember(const raft::Status& status, const raft::ReplicaK
   return member;
 }
 
+// Returns what a controller without a leader has observed.
+std::string ElectionReport(const raft::RaftNode& node, const raft::Status& status) {
+  std::vector<std::string> facts = {absl::StrCat("it is in term ", status.term.value())};
+  for (const NodeId voter : status.silent_voters)
+    facts.push_back(absl::StrCat("it does not hear from controller ", voter.value()));
+  if (node.core().waits_for_all_voters())
+    facts.push_back("it has just started, and waits up to 10 s for the other voters");
+  if (status.votes_without_leader > 1)
+    facts.push_back(absl::StrCat("it has voted in ", status.votes_without_leader,
+                                 " elections without a winner"));
+  if (const Duration running = node.RunningWriteTime();
+      running > status.last_write_time.value_or(Duration())) {
+    facts.push_back(
+        absl::StrCat("a write to its disk has been running for ", running.milliseconds(), " ms"));
+  } else if (status.last_write_time) {
+    facts.push_back(absl::StrCat("the last write to its disk took ",
+                                 status.last_write_time->milliseconds(), " ms"));
+  }
+  return absl::StrJoin(facts, "; ");
+}
+
 std::optional<raft::ReplicaKey> KeyOf(const v1::QuorumMemberId& id) {
   const auto directory = DirectoryId::FromBytes(id.directory_id());
   if (!directory) return std::nullopt;
@@ -59,6 +81,7 @@ v1::DescribeQuorumResponse DescribeMembers(const raft::RaftNode& node, Monotonic
   const raft::Status status = node.core().GetStatus();
   v1::DescribeQuorumResponse response;
   response.set_leader_id(status.leader ? status.leader->node.value() : kNoNode.value());
+  if (!status.leader) response.set_election_report(ElectionReport(node, status));
   response.set_term(status.term.value());
   response.set_commit_index(status.commit_index.value());
   response.set_snapshot_index(node.core().snapshot_index().value());

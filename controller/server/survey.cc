@@ -27,16 +27,29 @@ void Ask(const std::map<Key, std::string>& endpoints, const Method<Request, Resp
       .Then(std::move(done));
 }
 
+std::map<BrokerId, std::string> BrokerEndpoints(const MetadataImage& image, bool fenced) {
+  std::map<BrokerId, std::string> endpoints;
+  for (const auto& [id, broker] : image.brokers()) {
+    if (broker.fenced == fenced) endpoints[id] = broker.endpoint;
+  }
+  return endpoints;
+}
+
 }  // namespace
 
 void AskBrokers(const MetadataImage& image, Transport& transport, Executor& executor,
                 std::function<void(BrokerAnswers)> done, v1::DescribeBrokerRequest request) {
-  std::map<BrokerId, std::string> endpoints;
-  for (const auto& [id, broker] : image.brokers()) {
-    if (!broker.fenced) endpoints[id] = broker.endpoint;
-  }
   request.set_cluster_id(image.cluster_id().ToBytes());
-  Ask(endpoints, admin_methods::kDescribeBroker, request, transport, executor, std::move(done));
+  Ask(BrokerEndpoints(image, /*fenced=*/false), admin_methods::kDescribeBroker, request, transport,
+      executor, std::move(done));
+}
+
+void AskFencedBrokers(const MetadataImage& image, Transport& transport, Executor& executor,
+                      std::function<void(BrokerAnswers)> done) {
+  v1::DescribeBrokerRequest request;
+  request.set_cluster_id(image.cluster_id().ToBytes());
+  Ask(BrokerEndpoints(image, /*fenced=*/true), admin_methods::kDescribeBroker, request, transport,
+      executor, std::move(done));
 }
 
 void AskControllers(const v1::DescribeQuorumResponse& quorum, const BrokerAnswers& brokers,

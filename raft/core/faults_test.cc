@@ -205,5 +205,34 @@ TEST(RaftFaults, R20c_TwoWipedControllersCannotStartASecondHistory) {
   EXPECT_EQ(c.disk(1).entries.back().index, x.index) << "the old log must still be there";
 }
 
+// Runs the nodes for a minute. Each sync takes `sync_time`.
+void RunWithSlowDisks(TestCluster& c, const std::vector<int>& nodes, Duration sync_time) {
+  const MonotonicTime end = c.now() + Duration::Seconds(60);
+  while (c.now() < end) {
+    for (const int id : nodes) {
+      c.Sync(id);
+      c.HoldSync(id);
+      if (c.core(id).leader_serves()) c.Propose(id, "data");
+    }
+    c.Advance(sync_time);
+  }
+}
+
+TEST(RaftFaults, SlowDisksElectALeaderThatStays) {
+  TestCluster c(3);
+  c.Elect(1);
+  c.Crash(1);
+  RunWithSlowDisks(c, {2, 3}, Duration::Seconds(2));
+  const Term term = c.core(2).term();
+  RunWithSlowDisks(c, {2, 3}, Duration::Seconds(2));
+  EXPECT_EQ(c.core(2).term(), term);
+  const int leader = c.core(2).leader_serves() ? 2 : 3;
+  ASSERT_TRUE(c.core(leader).leader_serves());
+  // When the disk is fast again, the leader notices a stall as soon as before.
+  RunWithSlowDisks(c, {2, 3}, Duration::Milliseconds(20));
+  c.Advance(kElectionTimeout);
+  EXPECT_NE(c.core(leader).role(), Role::kLeader);
+}
+
 }  // namespace
 }  // namespace conclave::raft

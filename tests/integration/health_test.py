@@ -85,10 +85,10 @@ class HealthTest(unittest.TestCase):
 
         def message():
             code, _, error = self.command("--timeout", 5, "cluster", "health")
-            return error if code == 3 and "2 of the 3 controllers must run" in error else None
+            return error if code == 3 and "2 of the 3 controllers are needed" in error else None
         self.assertRegex(wait_until(message, "the missing majority"),
                          r"controller 1 .* does not answer\n.*controller 2 .* does not answer\n"
-                         r".*controller 3 .* is running\n")
+                         r".*controller 3 .* is running, and reports: .*does not hear from controller 1")
 
     def test_a_rolling_restart_loses_no_record(self):
         self.cluster.must("topic", "create", "t", "--partitions", 6, "--replicas", 3)

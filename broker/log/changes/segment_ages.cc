@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <cstdlib>
 #include <optional>
 
 namespace conclave::log {
@@ -35,7 +36,9 @@ bool IsNewestSegmentAged(const LogFiles& log, WallTime now) {
   const auto first = log.active().first_timestamp_ms();
   if (!first) return false;
   const int64_t since = log.active_since ? log.active_since->unix_millis() : *first;
-  return now.unix_millis() - since >= log.config.segment_age.milliseconds();
+  // A wrong timestamp or a corrected clock can put the beginning far into the future. The age is
+  // unknown then, and the segment ends, because it might otherwise stay open for years.
+  return std::abs(now.unix_millis() - since) >= log.config.segment_age.milliseconds();
 }
 
 bool ExceedsSegmentSpan(const LogConfig& config, int64_t first_ms, int64_t timestamp_ms,

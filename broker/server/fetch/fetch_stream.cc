@@ -13,6 +13,7 @@ void FetchStream::OnMessage(v1::FetchRequest request) {
   if (const absl::Status valid = CheckFetchRequest(request); !valid.ok()) return End(valid);
   collector_.emplace(context_, std::move(request), stream_->context().peer, /*first=*/0,
                      [this] { Advance(); });
+  size_.emplace(collector_->max_bytes());
   Advance();
 }
 
@@ -24,14 +25,19 @@ void FetchStream::OnAclsChanged() {
 void FetchStream::Advance() {
   if (!collector_) return;
   if (stream_->pending_bytes() > 0) return collector_->ReadAhead();
+  const MonotonicTime now = context_.executor.clock().Now();
+  size_->OnDrained(now);
+  collector_->set_max_bytes(size_->limit());
   collector_->Step();
   if (has_sent_ ? !collector_->HasResult() : !collector_->HasSeenChanges()) return;
+  size_->OnSent(collector_->bytes(), now);
   fetch_methods::FetchResponse response;
   const absl::Status readable = collector_->Take(!std::exchange(has_sent_, true), response);
   stream_->Send(response);
   if (!readable.ok()) return End(readable);
   // If the stream has bytes left to send, OnDrained() follows.
   if (stream_->pending_bytes() > 0) return collector_->ReadAhead();
+  size_->OnDrained(now);
   collector_->ScheduleStep();
 }
 

@@ -9,6 +9,7 @@
 #include <variant>
 
 #include "absl/strings/str_cat.h"
+#include "broker/group/partition_protos.h"
 #include "broker/server/groups/client_names.h"
 #include "broker/server/groups/group_permissions.h"
 #include "broker/server/services/partition_lookup.h"
@@ -57,6 +58,17 @@ absl::Status CheckRequest(const MetadataImage& image, const v1::CommitOffsetsReq
         .status();
   }
   return absl::OkStatus();
+}
+
+// Gives the current leader epoch to start offsets without one. The leader could otherwise not
+// notice that the log was truncated between the reset and the start of a worker.
+void AddLeaderEpochs(const MetadataImage& image, v1::ResetShareOffsetsRequest& request) {
+  for (v1::OffsetCommit& start : *request.mutable_offsets()) {
+    if (group::LeaderEpochOf(start) >= LeaderEpoch(0)) continue;
+    const auto id = ResolvePartition(image, {start.topic(), start.topic_id(), start.partition()});
+    // The coordinator reports unknown partitions.
+    start.set_leader_epoch(id.ok() ? image.FindPartition(*id)->leader_epoch.value() : -1);
+  }
 }
 
 // A request that names no topic needs only the permission for its group. MethodTable has checked
@@ -348,6 +360,8 @@ void GroupService::AddCall(MethodTable& table, const Method<Request, Response>& 
         }
         if constexpr (std::is_same_v<Request, v1::StoreShareProgressRequest>)
           share_monitor_.BeforeStore(request);
+        if constexpr (std::is_same_v<Request, v1::ResetShareOffsetsRequest>)
+          AddLeaderEpochs(replicas_.image(), request);
         const group::RequestId id = NewRequest(HandlerFor<Response>(request.group(), answer));
         ((*(*host)->template Coordinator<Part>()).*call)(id, request, (*host)->Now());
       });

@@ -76,12 +76,13 @@ Future<ClaimResult> TryClaim(const ShareContext& context, const std::string& gro
 }  // namespace
 
 share::LogPosition PositionInLog(const Replica& replica, Offset offset) {
-  return {offset, replica.reader().EpochOf(offset - 1).value_or(LeaderEpoch(-1))};
+  return {offset, replica.reader().EpochOf(offset - 1).value_or(replica.leader()->leader_epoch())};
 }
 
 share::LogPosition LastCommonPosition(const Replica& replica, share::LogPosition end) {
   const PartitionReader log = replica.reader();
-  const Offset limit = end.epoch < LeaderEpoch(0) ? log.end() : log.EndOfEpoch(end.epoch).end;
+  if (end.epoch < LeaderEpoch(0)) return PositionInLog(replica, std::min(end.offset, log.end()));
+  const Offset limit = log.EndOfEpoch(end.epoch).end;
   return limit < end.offset ? PositionInLog(replica, limit) : end;
 }
 

@@ -191,7 +191,7 @@ absl::Status ShareHost::Run() {
 void ShareHost::Load(const Replica& leader, const share::Progress& progress) {
   state_.emplace(RulesConfig(), progress, context_.Now());
   const share::LogPosition common = LastCommonPosition(leader, progress.end);
-  LOG_IF(WARNING, common != progress.end)
+  LOG_IF(WARNING, common.offset != progress.end.offset)
       << leader.name() << ": the share group " << Printable(group_) << " was at offset "
       << progress.end.offset
       << ", but the log does not have these records. The group continues at offset "

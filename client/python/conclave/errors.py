@@ -123,7 +123,7 @@ class ConclaveError(Exception):
         return super().__new__(cls, *arguments)
 
     def __init__(self, code: ErrorCode, message: str, *, leader_id: int = -1,
-                 leader_endpoint: str = "", leader_epoch: int = 0, not_sent: bool = False) -> None:
+                 leader_endpoint: str = "", leader_epoch: int = -1, not_sent: bool = False) -> None:
         super().__init__(f"{code.name}: {message}")
         self.code = code
         """The kind of error."""
@@ -134,7 +134,7 @@ class ConclaveError(Exception):
         self.leader_endpoint = leader_endpoint
         """The address (host:port) of that node; empty if it is unknown."""
         self.leader_epoch = leader_epoch
-        """The leader epoch of the partition for which the hint is valid; 0 if it is unknown."""
+        """The leader epoch of the partition for which the hint is valid; -1 if it is unknown."""
         self.not_sent = not_sent
         """True if there was no connection, so the request did not leave this process."""
 

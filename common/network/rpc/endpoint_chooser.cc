@@ -30,6 +30,8 @@ void EndpointChooser::Failed(const std::string& endpoint, const absl::Status& st
     return;
   }
   next_ = (next_ + 1) % candidates_.size();
+  // A hint may have led to the endpoint whose turn it is now.
+  if (candidates_[next_] == endpoint) next_ = (next_ + 1) % candidates_.size();
   current_ = candidates_[next_];
 }
 

@@ -61,5 +61,12 @@ TEST(LearnedEndpointsTest, ComeBeforeTheConfiguredOnesAndReplaceEarlierOnes) {
   EXPECT_EQ(order, "acbac");
 }
 
+TEST(EndpointChooserTest, LeavesAHintedNodeThatIsNextInTheList) {
+  EndpointChooser chooser({"a", "b", "c"});
+  chooser.Failed("a", NotController("b"));
+  chooser.Failed("b", absl::UnavailableError("broken by the test"));
+  EXPECT_EQ(chooser.current(), "c");
+}
+
 }  // namespace
 }  // namespace conclave

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -22,7 +23,7 @@ namespace {
 // Why a replica is not in sync, and what an operator can do about it. If a partition has several
 // reasons, the operator gets the advice for the first one in the order of `Step`.
 struct Reason {
-  enum class Step { kSeeBroker, kCheckNetwork, kRepair, kWait };
+  enum class Step { kSeeBroker, kCheckNetwork, kRemoveCause, kRepair, kWait };
   Step step;
   std::string text;
 
@@ -35,6 +36,9 @@ std::string NextStep(Reason::Step step) {
       return "See the entry of this broker below";
     case Reason::Step::kCheckNetwork:
       return "Check the network between the two brokers, and `advertised.listener` of the leader";
+    case Reason::Step::kRemoveCause:
+      return "The broker keeps trying. If this lasts, remove the cause; the broker's log has the "
+             "error of each partition";
     case Reason::Step::kRepair:
       return "Nothing, if another replica is in sync: the broker copies all records from it. "
              "'conclave topic describe' shows the details";
@@ -82,7 +86,16 @@ v1::DirectoryState StateOf(const v1::DescribeBrokerResponse& broker, DirectoryId
 
 class HealthAssessment {
  public:
-  explicit HealthAssessment(const HealthInputs& inputs) : in_(inputs) {}
+  explicit HealthAssessment(const HealthInputs& inputs) : in_(inputs) {
+    for (const auto& [broker, answer] : in_.answers) {
+      if (!answer.ok()) continue;
+      for (const v1::FollowerFailure& failure : answer->follower_failures()) {
+        if (const auto topic = TopicId::FromBytes(failure.topic_id()))
+          failing_followers_.emplace(broker,
+                                     PartitionId{*topic, PartitionIndex(failure.partition())});
+      }
+    }
+  }
 
   v1::GetHealthResponse Run() {
     AssessPartitions();
@@ -183,7 +196,8 @@ class HealthAssessment {
                       BrokerId leader) const {
     const std::string name = absl::StrCat("broker ", id.value());
     const Broker* broker = in_.image.FindBroker(id);
-    if (broker == nullptr || broker->fenced) return {Reason::Step::kSeeBroker, name + " is down"};
+    if (broker == nullptr || broker->fenced)
+      return {Reason::Step::kSeeBroker, name + (RunningFenced(id) ? " is not active" : " is down")};
     if (broker->stopping) return {Reason::Step::kSeeBroker, name + " is stopping"};
     const BrokerDirectory* disk = broker->FindDirectory(directory);
     if (disk == nullptr || disk->offline)
@@ -206,13 +220,27 @@ class HealthAssessment {
       return {Reason::Step::kSeeBroker,
               absl::StrCat("the disk of ", name, " does not store records")};
     }
-    return {Reason::Step::kWait, name + " is still copying records from the leader"};
+    if (failing_followers_.contains({id, partition})) {
+      // Errors often name their partition, so each one would make a finding of its own.
+      return {Reason::Step::kRemoveCause,
+              absl::StrCat(name, " reports that it cannot follow the leader",
+                           answer->follower_failures_size() == 1 ? ": " : ", for example: ",
+                           answer->follower_failures(0).error())};
+    }
+    return {Reason::Step::kWait, name + " has not caught up with the leader, and reports no error"};
   }
 
   // Returns nullptr if the broker did not answer.
   const v1::DescribeBrokerResponse* AnswerOf(BrokerId id) const {
     const auto answer = in_.answers.find(id);
     return answer == in_.answers.end() || !answer->second.ok() ? nullptr : &*answer->second;
+  }
+
+  // Returns the answer of a fenced broker; nullptr if it did not answer.
+  const v1::DescribeBrokerResponse* RunningFenced(BrokerId id) const {
+    const auto answer = in_.fenced_answers.find(id);
+    if (answer == in_.fenced_answers.end() || !answer->second.ok()) return nullptr;
+    return answer->second->broker_id() == id.value() ? &*answer->second : nullptr;
   }
 
   void AddPartitions(const Group& group, const Partitions& partitions) {
@@ -318,12 +346,22 @@ class HealthAssessment {
     finding.set_next_step("Follow 'The quorum is lost' in docs/emergencies.md");
   }
 
+  void AddRunningFenced(const Broker& broker, const std::string& cause, const std::string& report) {
+    Add(broker, v1::HEALTH_PROBLEM_BROKER_DOWN, "is running, but is not active",
+        report.empty() ? cause : absl::StrCat(cause, ". It reports ", report),
+        report.empty() ? "Wait if it is starting or stopping. Otherwise read its log"
+                       : "Remove the cause that it reports. If it gets no answer, check the "
+                         "network and the firewall from this broker to the controllers");
+  }
+
   void AddDown(const Broker& broker) {
     const auto reason = in_.fenced_reasons.find(broker.id);
     const std::string cause = reason == in_.fenced_reasons.end()
                                   ? "it has not contacted the active controller since that became "
                                     "active"
                                   : reason->second;
+    if (const v1::DescribeBrokerResponse* answer = RunningFenced(broker.id))
+      return AddRunningFenced(broker, cause, answer->session_problem());
     const std::string remove =
         absl::StrCat("remove it with 'conclave broker decommission ", broker.id.value(), "'");
     Add(broker, v1::HEALTH_PROBLEM_BROKER_DOWN, "is not active",
@@ -333,7 +371,8 @@ class HealthAssessment {
                            ". To keep it, read the end of its log and start it")
             : absl::StrCat("If its process has ended, read the end of its log and start it. If the "
                            "process is paused "
-                           "or hangs, continue or restart it; if it runs, read its log. If it will "
+                           "or hangs, continue or restart it; if it runs, read its log and check "
+                           "its network. If it will "
                            "not return, ",
                            remove));
   }
@@ -406,6 +445,7 @@ class HealthAssessment {
   }
 
   const HealthInputs& in_;
+  std::set<std::pair<BrokerId, PartitionId>> failing_followers_;
   v1::GetHealthResponse response_;
 };
 

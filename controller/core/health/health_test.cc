@@ -117,9 +117,16 @@ TEST_F(HealthTest, NamesTheReasonWhyAnActiveBrokerIsNotInSync) {
   const TopicId topic = Create("t", {{1, 2, 3}});
   Lose(3);
   Start(3, 2);
-  EXPECT_EQ(Health().findings(0).cause(), "broker 3 is still copying records from the leader");
+  EXPECT_EQ(Health().findings(0).cause(),
+            "broker 3 has not caught up with the leader, and reports no error");
   v1::DescribeBrokerResponse answer;
   answer.set_broker_id(3);
+  v1::FollowerFailure& failure = *answer.add_follower_failures();
+  failure.set_topic_id(topic.ToBytes());
+  failure.set_error("refused");
+  answers_.insert_or_assign(BrokerId(3), answer);
+  EXPECT_EQ(Health().findings(0).cause(),
+            "broker 3 reports that it cannot follow the leader: refused");
   v1::UnreachableLeader& unreachable = *answer.add_unreachable_leaders();
   unreachable.set_broker_id(P(topic).leader.value());
   unreachable.set_error("connection refused");
@@ -244,6 +251,25 @@ TEST_F(HealthTest, WarnsOfTooManyProducers) {
   ASSERT_EQ(health.findings_size(), 1);
   EXPECT_TRUE(health.findings(0).is_warning());
   EXPECT_TRUE(health.findings(0).cause().ends_with("t-0"));
+}
+
+TEST_F(HealthTest, QuotesAFencedBrokerThatIsRunning) {
+  Lose(3);
+  v1::DescribeBrokerResponse answer;
+  answer.set_broker_id(3);
+  answer.set_session_problem("no session: timed out");
+  const auto health = AssessHealth({core.committed(),
+                                    core.reports(),
+                                    core.FencedReasons(),
+                                    quorum_,
+                                    kSilence,
+                                    answers_,
+                                    {},
+                                    {},
+                                    {{BrokerId(3), answer}}});
+  ASSERT_EQ(health.findings_size(), 1);
+  EXPECT_TRUE(health.findings(0).what().ends_with("is running, but is not active"));
+  EXPECT_TRUE(health.findings(0).cause().ends_with("It reports no session: timed out"));
 }
 
 }  // namespace

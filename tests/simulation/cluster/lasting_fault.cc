@@ -1,5 +1,6 @@
 #include "tests/simulation/cluster/lasting_fault.h"
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <iterator>
@@ -23,6 +24,7 @@ void LastingFault::Inject(Random& random, int broker, int number,
   constexpr int kControllers = ControlPlane::kControllers;
   SimFileSystem& disk = plane_.DiskOf(broker, number);
   const int other = broker == kControllers ? broker + 1 : kControllers;
+  const int active = std::max(plane_.Active(), 0);
   const std::pair<const char*, std::function<void()>> faults[] = {
       {"a leader that only clients reach", [&] { cluster_.CutOff(broker, 0, plane_.nodes()); }},
       {"a leader without controllers", [&] { cluster_.CutOff(broker, 0, kControllers); }},
@@ -44,6 +46,15 @@ void LastingFault::Inject(Random& random, int broker, int number,
        [&] {
          limit_ = Duration::Seconds(20);
          plane_.HangDisk(broker, limit_, number);
+       }},
+      {"an active controller without brokers",
+       [&] { cluster_.CutOff(active, kControllers, plane_.nodes()); }},
+      {"slow controllers that lose the active one and a leader",
+       [&] {
+         limit_ = Duration::Seconds(60);
+         for (int node = 0; node < kControllers; ++node)
+           plane_.DisksOf(node)[0].slowness = Duration::Milliseconds(600);
+         for (const int node : {active, broker}) plane_.Kill(node);
        }},
       {"a lost quorum", [&] {
          for (const int controller : {0, 1}) plane_.Kill(controller);

@@ -238,6 +238,7 @@ void ControlPlane::RepairDisks() {
     for (SimDisk& disk : each.disks) {
       disk.fs->SetCapacity(std::numeric_limits<uint64_t>::max());
       disk.fs->FailAppendsTo("");
+      disk.slowness = Duration();
     }
   }
 }
@@ -278,8 +279,8 @@ std::unique_ptr<SimExecutor> ControlPlane::SlowDisk(int node, const SimDisk& dis
     if (hang > Duration()) return hang;
     const Duration max =
         disk_random_.Chance(options_.disks.slow) ? options_.disks.slow_max : options_.disks.max;
-    return Duration::Nanoseconds(
-        disk_random_.Between(options_.disks.min.nanoseconds(), max.nanoseconds()));
+    return disk.slowness + Duration::Nanoseconds(disk_random_.Between(
+                               options_.disks.min.nanoseconds(), max.nanoseconds()));
   };
   return std::make_unique<SimExecutor>(scheduler_, *host(node).clock, slow_disk);
 }

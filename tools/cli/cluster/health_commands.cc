@@ -50,10 +50,18 @@ auto AskUntilHealthy(const Globals& globals, bool wait, Ask ask, Findings findin
 }
 
 // Asks the controller directly. Without a leader, no node knows which of the others are running.
-bool Answers(const ClusterAccess& access, const v1::QuorumMember& voter) {
-  if (voter.endpoint().empty()) return false;
+std::string AskVoter(const ClusterAccess& access, const v1::QuorumMember& voter) {
+  if (voter.endpoint().empty()) return "has no known address";
   AdminSession session({{voter.endpoint()}, access.security}, Duration::Seconds(2));
-  return session.Call(&client::AdminClient::DescribeQuorum, v1::DescribeQuorumRequest()).ok();
+  const auto answer =
+      session.Call(&client::AdminClient::DescribeQuorum, v1::DescribeQuorumRequest());
+  if (!answer.ok()) return "does not answer";
+  if (answer->leader_id() >= 0)
+    return absl::StrCat("is running, and reports that controller ", answer->leader_id(),
+                        " leads now");
+  // Controllers up to version 0.4.0 send no report.
+  if (answer->election_report().empty()) return "is running";
+  return "is running, and reports: " + Printable(answer->election_report());
 }
 
 // Reports why no controller answered. If the controllers have no majority, says so, because that is
@@ -64,21 +72,21 @@ int ReportNoAnswer(AdminSession& session, const absl::Status& status) {
   const auto quorum =
       session.Call(&client::AdminClient::DescribeQuorum, v1::DescribeQuorumRequest());
   if (!quorum.ok() && exit_code == kUnreachable) {
-    std::cerr << "No controller answers. Check that the controllers run, and that --bootstrap and "
+    std::cerr << "No controller answers. Check that the controllers run, that no firewall blocks "
+                 "them, and that --bootstrap and "
                  "the setting `controllers` of the brokers have the right addresses."
               << std::endl;
   }
   if (!quorum.ok() || quorum->leader_id() >= 0) return exit_code;
   std::cerr << "The controllers have no leader. " << quorum->voters_size() / 2 + 1 << " of the "
-            << quorum->voters_size()
-            << " controllers must run and reach each other. After a start, they wait up to 10 s "
-               "for the others:\n";
+            << quorum->voters_size() << " controllers are needed to elect one:\n";
   for (const v1::QuorumMember& voter : quorum->voters()) {
     std::cerr << "  controller " << voter.node_id() << " (" << voter.endpoint() << ") "
-              << (Answers(session.access(), voter) ? "is running" : "does not answer") << "\n";
+              << AskVoter(session.access(), voter) << "\n";
   }
-  std::cerr << "Start the missing ones, and read the logs of the others; see 'The quorum has lost "
-               "its majority' in docs/emergencies.md\n";
+  std::cerr << "Start those that have stopped. Check the network between running ones that do not "
+               "hear from each other, and disks whose writes take hundreds of milliseconds. See "
+               "'The quorum has lost its majority' in docs/emergencies.md\n";
   return kUnreachable;
 }
 

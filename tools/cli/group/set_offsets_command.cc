@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iostream>
+#include <map>
 #include <memory>
 #include <optional>
 
@@ -80,9 +81,11 @@ absl::StatusOr<Offset> TargetIn(const SetOffsetsArguments& arguments, PartitionI
                    "partitions"));
 }
 
-// Also fills `log_starts` for the same partitions.
+using LeaderAnswers = std::map<PartitionIndex, client::OffsetAnswer>;
+
+// Also fills `logs` for the same partitions.
 absl::StatusOr<OffsetList> FindTargets(DataSession& session, const SetOffsetsArguments& arguments,
-                                       OffsetList& log_starts) {
+                                       LeaderAnswers& logs) {
   session.MakeConsumer(client::ResetPolicy::kNone);
   ASSIGN_OR_RETURN(const auto partitions, session.Chosen(arguments.topic, arguments.partitions));
   ASSIGN_OR_RETURN(const auto answers, session.ListOffsets(arguments.topic, partitions,
@@ -91,7 +94,7 @@ absl::StatusOr<OffsetList> FindTargets(DataSession& session, const SetOffsetsArg
   for (size_t i = 0; i < answers.size(); ++i) {
     ASSIGN_OR_RETURN(const auto target, TargetIn(arguments, partitions[i], answers[i]));
     targets[partitions[i]] = target;
-    log_starts[partitions[i]] = answers[i].log_start;
+    logs[partitions[i]] = answers[i];
   }
   return targets;
 }
@@ -128,23 +131,23 @@ absl::StatusOr<GroupNow> FindGroup(AdminSession& session, const SetOffsetsArgume
 }
 
 // In a partition without a committed offset, the group may not have read any record.
-void KeepLowerOffsets(const GroupNow& group, const OffsetList& log_starts, OffsetList& targets) {
+void KeepLowerOffsets(const GroupNow& group, const LeaderAnswers& logs, OffsetList& targets) {
   for (auto& [partition, target] : targets) {
     const auto committed = group.committed.find(partition);
-    target = std::min(
-        target, committed == group.committed.end() ? log_starts.at(partition) : committed->second);
+    target = std::min(target, committed == group.committed.end() ? logs.at(partition).log_start
+                                                                 : committed->second);
   }
 }
 
 absl::Status Commit(AdminSession& session, const SetOffsetsArguments& arguments,
-                    const GroupNow& group, const OffsetList& targets) {
+                    const GroupNow& group, const LeaderAnswers& logs, const OffsetList& targets) {
   std::vector<v1::OffsetCommit> offsets;
   for (const auto& [partition, target] : targets) {
     v1::OffsetCommit& offset = offsets.emplace_back();
     offset.set_topic(arguments.topic);
     offset.set_partition(partition.value());
     offset.set_offset(target.value());
-    offset.set_leader_epoch(-1);
+    offset.set_leader_epoch(logs.at(partition).leader_epoch.value());
   }
   if (group.is_share) {
     v1::ResetShareOffsetsRequest request;
@@ -195,18 +198,18 @@ void PrintNewOffsets(const Globals& globals, const SetOffsetsArguments& argument
 
 int SetOffsets(const Globals& globals, const SetOffsetsArguments& arguments) {
   absl::StatusOr<OffsetList> targets;
-  OffsetList log_starts;
+  LeaderAnswers logs;
   const int looked_up = WithDataSession(globals, [&](DataSession& session) -> int {
-    targets = FindTargets(session, arguments, log_starts);
+    targets = FindTargets(session, arguments, logs);
     return targets.ok() ? kDone : ReportTopicError(globals, arguments.topic, targets.status());
   });
   if (looked_up != kDone) return looked_up;
   return WithSession(globals, [&](AdminSession& session) -> int {
     const auto before = FindGroup(session, arguments);
     if (!before.ok()) return Report(before.status());
-    if (arguments.no_skip) KeepLowerOffsets(*before, log_starts, *targets);
+    if (arguments.no_skip) KeepLowerOffsets(*before, logs, *targets);
     if (!arguments.dry_run) {
-      const absl::Status committed = Commit(session, arguments, *before, *targets);
+      const absl::Status committed = Commit(session, arguments, *before, logs, *targets);
       if (!committed.ok()) return Report(committed);
     }
     PrintNewOffsets(globals, arguments, *before, *targets);

@@ -124,10 +124,10 @@ class AdminCore:
                              request: Any) -> None:
         deadline = time.monotonic() + self._timeout
         lookup = OffsetLookup(self._metadata, self._channels, read_committed=False)
-        await lookup.check_in_log(offsets, deadline)
+        epochs = await lookup.check_in_log(offsets, deadline)
         for name, offset in offsets.items():
             request.offsets.add(topic=name.topic, partition=name.partition, offset=offset,
-                                leader_epoch=-1)
+                                leader_epoch=epochs[name])
         caller = GroupCaller(request.group, self._metadata, self._channels)
         await caller.call(method, request, deadline - time.monotonic(), raise_first_error)
 

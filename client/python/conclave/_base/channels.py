@@ -88,7 +88,7 @@ def error_from_message(error: Any) -> ConclaveError:
         text = f"(error code {error.code}, which this version does not know) {error.message}"
     hint = error.hint if error.HasField("hint") else messages.NodeHint(node_id=-1)
     return ConclaveError(code, text, leader_id=hint.node_id, leader_endpoint=hint.endpoint,
-                         leader_epoch=hint.epoch)
+                         leader_epoch=hint.epoch if hint.HasField("epoch") else -1)
 
 
 def raise_if_error(error: Any) -> None:

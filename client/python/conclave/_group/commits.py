@@ -25,7 +25,8 @@ class HeldPartition:
     start: int | None = None
     """The offset at which the member starts to read; None if the reset policy decides."""
     epoch: int = -1
-    """The leader epoch that belongs to `start`; -1 if it is unknown."""
+    """The leader epoch that belongs to `start`, or to `last` after the revocation; -1 if it is
+    unknown."""
     committed: int | None = None
     """The group's committed offset; None if it has none, or if the outcome of a commit is
     unknown."""
@@ -184,9 +185,12 @@ class Committer:
 
     def _epoch_of(self, name: TopicPartition, offset: int) -> int:
         """Returns the leader epoch of the current position, if that is at or after the offset in
-        the same log. Other clients use 0 for an unknown epoch."""
+        the same log. Otherwise returns -1."""
+        held = self.held[name]
+        if held.revoked:
+            return held.epoch if held.last is not None and offset <= held.last else -1
         partition = self._reader.find(name)
-        if partition is None or partition.epoch <= 0 or offset > partition.position:
+        if partition is None or partition.epoch < 0 or offset > partition.position:
             return -1
         return partition.epoch
 

@@ -328,7 +328,8 @@ class GroupMember:
         self._lost = {name: held for name, held in self._held.items() if held.received is not None}
         for name, held in self._lost.items():
             partition = self.reader.find(name)
-            held.epoch = partition.epoch if partition is not None else -1
+            if not held.revoked:
+                held.epoch = partition.epoch if partition is not None else -1
         self._committer.drop(why)
         self._rebalancer.drop()
         self._report(GroupEvent("lost", partitions, error=why))

@@ -115,6 +115,8 @@ class Rebalancer:
             if not held.revoked and self._target.get(name) != held.id:
                 self._reader.withdraw()
                 held.last = self._reader.position(name)
+                partition = self._reader.find(name)
+                held.epoch = partition.epoch if partition is not None else -1
                 held.revoked = stops = True
         if stops:
             self._assign_reader()
@@ -219,8 +221,7 @@ class Rebalancer:
             held = self._committer.held[name] = HeldPartition(answer.topic_id)
             if answer.HasField("offset"):
                 held.start = held.committed = held.consumed = answer.offset
-                # Other clients send 0 if they do not know the leader epoch.
-                held.epoch = answer.leader_epoch if answer.leader_epoch > 0 else -1
+                held.epoch = answer.leader_epoch if answer.HasField("leader_epoch") else -1
             self._resume(name, held)
             del self._starting[name]
             taken.append(name)

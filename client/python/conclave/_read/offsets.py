@@ -97,15 +97,19 @@ class OffsetLookup:
             for task in tasks.values():
                 task.cancel()
 
-    async def check_in_log(self, offsets: Mapping[TopicPartition, int], deadline: float) -> None:
+    async def check_in_log(self, offsets: Mapping[TopicPartition, int],
+                           deadline: float) -> dict[TopicPartition, int]:
         """Raises OFFSET_OUT_OF_RANGE if an offset is beyond the end of its log. The reset policy
-        would replace such a committed offset, and the group would skip or repeat records."""
-        for name, answer in (await self.ask_all(offsets, "earliest", deadline)).items():
+        would replace such a committed offset, and the group would skip or repeat records. Returns
+        the epochs of the leaders that have answered."""
+        answers = await self.ask_all(offsets, "earliest", deadline)
+        for name, answer in answers.items():
             if offsets[name] > answer.log_end:
                 raise ConclaveError(
                     ErrorCode.OFFSET_OUT_OF_RANGE,
                     f"offset {offsets[name]} is beyond the end of {name}, which is "
                     f"{answer.log_end}; nothing was changed")
+        return {name: answer.leader_epoch for name, answer in answers.items()}
 
     async def _ask_once(self, partition: TopicPartition, start: Start, began: float,
                         deadline: float) -> OffsetAnswer:

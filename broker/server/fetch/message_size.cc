@@ -1,0 +1,33 @@
+#include "broker/server/fetch/message_size.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace conclave::broker {
+namespace {
+
+// This size crosses a link of 1 Mbit/s in half a second.
+constexpr size_t kFirstMessageBytes = 64 << 10;
+// The limit grows after a message that was faster than the first time, and shrinks after one that
+// was slower than the second.
+constexpr Duration kFastMessage = Duration::Milliseconds(500);
+constexpr Duration kSlowMessage = Duration::Seconds(2);
+
+}  // namespace
+
+MessageSize::MessageSize(size_t most) : most_(most), limit_(std::min(most, kFirstMessageBytes)) {}
+
+void MessageSize::OnSent(size_t bytes, MonotonicTime now) {
+  sent_bytes_ = bytes;
+  sent_at_ = now;
+}
+
+void MessageSize::OnDrained(MonotonicTime now) {
+  if (!sent_at_) return;
+  const Duration time = now - *std::exchange(sent_at_, std::nullopt);
+  // A small message proves nothing about large ones, so the new limit depends on its size.
+  if (time < kFastMessage) limit_ = std::clamp(2 * sent_bytes_, limit_, most_);
+  if (time > kSlowMessage) limit_ = std::min(most_, std::max(limit_ / 2, kFirstMessageBytes));
+}
+
+}  // namespace conclave::broker
