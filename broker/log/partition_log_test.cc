@@ -707,5 +707,18 @@ TEST(PartitionLogTest, ACopyDoesNotRenewTheRetentionOfOldRecords) {
             Offset(150));
 }
 
+TEST(PartitionLogTest, ASegmentThatBeginsFarInTheFutureEndsAfterARestart) {
+  for (const int64_t ahead_ms : {int64_t{1000}, kNowMs * 999}) {
+    FaultFileSystem fs(8);
+    auto log = Open(fs, LogConfig());
+    const Buffer run =
+        PatchBatch(MakeBatch({.timestamp_ms = kNowMs + ahead_ms}), Offset(0), LeaderEpoch(1));
+    ASSERT_TRUE(log->AppendAsFollower(run, *CheckBatchRun(run), kNow).ok());
+    EXPECT_FALSE(log->RollIfAged(kNow));
+    log.reset();
+    EXPECT_EQ(Open(fs, LogConfig())->RollIfAged(kNow), ahead_ms > 1000);
+  }
+}
+
 }  // namespace
 }  // namespace conclave::log

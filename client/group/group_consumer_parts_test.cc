@@ -110,6 +110,27 @@ TEST_F(GroupConsumerPartsTest, ARevocationDuringAnotherOneSharesItsDeadline) {
   EXPECT_FALSE(held_.contains(name_));
 }
 
+TEST_F(GroupConsumerPartsTest, CommitsLeaderEpochZeroAlsoAfterARevocation) {
+  cluster_.world().CreateTopic("t", 1);
+  options_.consumer.bootstrap = cluster_.bootstrap();
+  Consumer consumer(options_.consumer, cluster_.transport(), executor_, random_);
+  HeldPartitions held(consumer);
+  v1::CommittedOffset committed;
+  committed.set_offset(0);
+  committed.set_leader_epoch(0);
+  held.Add(name_, TopicId(), committed);
+  held.AssignConsumer();
+  ASSERT_TRUE(cluster_.RunUntil([&] { return consumer.PositionEpoch(name_) == LeaderEpoch(0); }));
+  // Only a position that differs from the committed offset is committed.
+  held.NoteCommitted(name_, Offset(1), held.generation());
+  v1::CommitOffsetsRequest request;
+  held.AddToTransaction(request);
+  held.RevokeAllBut({});
+  held.AddToTransaction(request);
+  ASSERT_EQ(request.offsets_size(), 2);
+  for (const v1::OffsetCommit& offset : request.offsets()) EXPECT_EQ(offset.leader_epoch(), 0);
+}
+
 }  // namespace
 
 }  // namespace conclave::client

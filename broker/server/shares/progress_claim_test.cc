@@ -34,5 +34,12 @@ TEST_F(ProgressClaimTest, DeliversRecordsThatHaveReplacedFinishedOnes) {
   EXPECT_EQ(Join("m", "added {} credit: 9").TakeDeliveries(), "0-2x1 ");
 }
 
+TEST_F(ProgressClaimTest, StoresALeaderEpochForProgressThatHasNone) {
+  Append(0, 3);
+  progress_[0].end = {Offset(3), LeaderEpoch(-1)};
+  EXPECT_EQ(Join("m", "added {} credit: 9").TakeDeliveries(), "");
+  EXPECT_GE(progress_[0].end.epoch, LeaderEpoch(0));
+}
+
 }  // namespace
 }  // namespace conclave::broker

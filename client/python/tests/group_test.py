@@ -4,12 +4,14 @@ import datetime
 import queue
 import threading
 
+import grpc
 import installed_package  # noqa: F401  (makes the following modules importable)
 import test_main
 from cluster_case import TIMEOUT_S, ClusterCase
 from waiting import wait_until
 
 from conclave import ConclaveError, ErrorCode, GroupConsumer, TopicPartition
+from conclave._base import messages
 
 
 class GroupTest(ClusterCase):
@@ -25,6 +27,20 @@ class GroupTest(ClusterCase):
     def committed(self, topic):
         offsets = self.admin.describe_group(topic).offsets
         return [offsets[name] for name in sorted(offsets)]
+
+    def committed_epochs(self, topic):
+        node = self.cluster.node(f"broker-{self.admin.describe_group(topic).coordinator}")
+        method = messages.method("GroupService", "FetchOffsets")
+        with grpc.insecure_channel(node["endpoint"], [("grpc.enable_http_proxy", 0)]) as channel:
+            answer = channel.unary_unary("/conclave.v1.GroupService/FetchOffsets")(
+                method.request(group=topic).SerializeToString(), TIMEOUT_S)
+        return [one.leader_epoch for one in method.response.FromString(answer).offsets]
+
+    def test_offsets_that_an_operator_sets_have_a_leader_epoch(self):
+        topic = self.create(2, records=1)
+        self.admin.set_offsets(topic, {TopicPartition(topic, 0): 1})
+        self.cluster.must("offsets", "set", topic, topic, "--to", "1:1")
+        self.assertGreaterEqual(min(self.committed_epochs(topic)), 0)
 
     def test_a_slow_iteration_stays_in_the_group_and_commits_its_progress(self):
         topic = self.create(records=100)
@@ -57,6 +73,7 @@ class GroupTest(ClusterCase):
         self.assertEqual(new.assignment(), [])
         old.commit()
         self.assertEqual(self.committed(topic), [10, 10])
+        self.assertGreaterEqual(min(self.committed_epochs(topic)), 0)
         wait_until(lambda: new.position((topic, 1)) == 10, "the new member continues there")
 
     def test_commit_fails_for_a_partition_that_was_revoked(self):
