@@ -580,9 +580,13 @@ void ReplicaSet::EverySecond() {
 }
 
 void ReplicaSet::FreeUploadedSpace() {
-  if (!image_.bucket().is_set() || !space().WantsUploadedSpace()) return;
-  partitions_.ForEachReplica([this](Replica& replica) {
-    if (replica.tier().LimitsDeletion()) ReplicaHandle(pending_, &replica)->FreeUploadedSpace();
+  const bool frees_all = space().WantsUploadedSpace();
+  if (!image_.bucket().is_set() || !(frees_all || reporter_.current().needs_room)) return;
+  partitions_.ForEachReplica([this, frees_all](Replica& replica) {
+    // Deleted topics go first. The controller does not purge them while they are in the bucket.
+    if (replica.tier().LimitsDeletion() &&
+        (frees_all || image_.FindVisibleTopic(replica.id().topic) == nullptr))
+      ReplicaHandle(pending_, &replica)->FreeUploadedSpace();
   });
 }
 

@@ -10,6 +10,7 @@
 #include "broker/log/segments/segment_index.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/base/types/deletion_reason.h"
 
 namespace conclave::log {
 namespace {
@@ -239,7 +240,8 @@ absl::StatusOr<uint64_t> Segment::Recover(
   if (cut > 0) {
     RETURN_IF_ERROR(before_cut({good, why, unfinished, unreadable}));
     LOG(WARNING) << path() << ": removed " << cut << " bytes from byte " << good << " (offset "
-                 << next_offset_.value() << ") on, which are after the recovery point: " << why;
+                 << next_offset_.value() << ") on, which are after the recovery point: " << why
+                 << " (reason: " << DeletionReason::kTornWrite << ")";
     RETURN_IF_ERROR(log_->Truncate(good));
     // Sync the truncation before anything is appended. Otherwise a power loss could restore the
     // removed bytes below records that have become durable since.

@@ -11,6 +11,7 @@
 #include "broker/log/segments/log_damage.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/base/types/deletion_reason.h"
 
 namespace conclave::broker {
 namespace {
@@ -180,6 +181,8 @@ void Compactor::Plan(Job& job, Replica& replica) {
   if (!plan || plan->end > std::max(stable, log.log_start())) return;
   if (IsLow(space_)) plan->max_merged_bytes = kLowSpaceMaxMergedBytes;
   if (leader != nullptr) leader->TombstonesRemoved(plan->tombstones_end);
+  VLOG(1) << replica.name() << ": removes records below offset " << plan->end
+          << " (reason: " << DeletionReason::kCompaction << ")";
   job.started_at = Now();
   job.pass =
       std::make_unique<compaction::CompactionPass>(log, *plan, committed, options_.key_bytes);

@@ -146,7 +146,9 @@ void DamageRepair::ReportRepair(const std::string& name, BrokerId leader,
 void DamageRepair::DeleteReplacedLogs() {
   parts_.logs.DeleteReplacedLogs([this](const PartitionId& id) {
     const Partition* partition = image_.FindPartition(id);
-    if (partition == nullptr || !partition->HasReplica(self_)) return true;
+    // If the metadata has only forgotten the partition, this log may be its last copy.
+    if (partition == nullptr) return image_.purged_topics().Contains(id.topic);
+    if (!partition->HasReplica(self_)) return true;
     if (!shard_.IsAssigned(id, partition)) return partition->InIsr(self_);
     const Replica* replica = parts_.partitions.FindReplica(id);
     return partition->InIsr(self_) && replica != nullptr && !replica->damage();

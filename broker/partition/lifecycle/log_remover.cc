@@ -4,6 +4,7 @@
 
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/base/types/deletion_reason.h"
 
 namespace conclave::broker {
 
@@ -145,6 +146,10 @@ void LogRemover::DeleteNext() {
   if (!deleting_) return;
   background_.Post(
       [this, directory = directory_, executor = &executor_, due = std::move(due_.front())] {
+        VLOG(1) << "deletes the log " << due.second << " (reason: "
+                << (due.first == Folder::kDamaged ? DeletionReason::kRecopied
+                                                  : DeletionReason::kUnassigned)
+                << ")";
         const absl::Status removed = directory->RemoveFromQuarantine(due.first, due.second);
         if (!removed.ok()) LOG(ERROR) << "cannot delete an unused log: " << Describe(removed);
         executor->Post([this] { DeleteNext(); });

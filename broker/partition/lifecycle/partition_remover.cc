@@ -82,6 +82,11 @@ LogRemover::Fate PartitionRemover::FateOfDeleted(const PartitionId& id, bool is_
   if (image_.position().index == LogIndex()) return Fate::kWait;
   if (needs_room_ && image_.purged_topics().Contains(id.topic)) return Fate::kDelete;
   const Partition* partition = image_.FindPartition(id);
+  // A recovery of the quorum may have lost the partition. A full list may have dropped its topic.
+  const PurgedTopics& purged = image_.purged_topics();
+  if (partition == nullptr && !purged.Contains(id.topic) &&
+      purged.in_order().size() < PurgedTopics::kMaxRemembered)
+    return is_due ? Fate::kKeep : Fate::kWait;
   if (partition == nullptr || partition->leader != kNoBroker)
     return is_due ? Fate::kDelete : Fate::kWait;
   const bool may_return = std::ranges::any_of(partition->replicas, [&](const auto& replica) {

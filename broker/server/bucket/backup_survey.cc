@@ -31,30 +31,47 @@ struct SearchedPartition {
   v1::RestoredPartition* result;
 };
 
+// The first upload may have ended before it stored its root. A later one proves that there was a
+// root.
+Future<absl::Status> CheckRootless(bucket::BucketClient& client, SearchedPartition partition) {
+  CO_ASSIGN_OR_RETURN(const auto names,
+                      co_await tier::ListNames(client, partition.id, tier::ObjectKind::kRecords));
+  partition.result->set_has_unlisted_records(!names.empty());
+  if (std::ranges::all_of(names, [](const auto& name) { return name.generation == 1; }))
+    co_return absl::OkStatus();
+  co_return MakeError(v1::CORRUPT_MESSAGE,
+                      absl::StrCat("the folder ", tier::FolderOf(partition.id),
+                                   " has records, but the root that lists them is missing"));
+}
+
+Future<absl::Status> SearchPartition(bucket::BucketClient& client, SearchedPartition partition,
+                                     v1::ReportBucketRequest& request) {
+  CO_ASSIGN_OR_RETURN(const auto found, co_await tier::FindNewestRoot(client, partition.id));
+  if (!found) co_return co_await CheckRootless(client, partition);
+  *request.add_tiers() = ToTierRecord(partition.id, found->pointer);
+  partition.result->set_is_in_bucket(true);
+  partition.result->set_log_start_offset(found->root.log_start());
+  partition.result->set_log_end_offset(found->root.end());
+  partition.result->set_cut_transactions(static_cast<int32_t>(std::ranges::count(
+      found->root.cut_transactions(), false, &v1::TierCutTransaction::is_aborted)));
+  co_return absl::OkStatus();
+}
+
 Future<absl::Status> SearchPartitions(bucket::BucketClient& client,
                                       std::deque<SearchedPartition>& queue,
                                       v1::ReportBucketRequest& request) {
   while (!queue.empty()) {
     const SearchedPartition partition = queue.front();
     queue.pop_front();
-    const auto searched = co_await tier::FindNewestRoot(client, partition.id);
-    if (!searched.ok()) {
-      queue.clear();
-      co_return MakeError(
-          ErrorCodeOf(searched.status()),
-          absl::StrCat(
-              "cannot restore ", partition.topic->name(), "-", partition.id.index.value(), ": ",
-              searched.status().message(),
-              ". If an object is damaged for good, see \"Damaged objects\" in docs/bucket.md"));
-    }
-    if (!*searched) continue;
-    const tier::FoundRoot& found = **searched;
-    *request.add_tiers() = ToTierRecord(partition.id, found.pointer);
-    partition.result->set_is_in_bucket(true);
-    partition.result->set_log_start_offset(found.root.log_start());
-    partition.result->set_log_end_offset(found.root.end());
-    partition.result->set_cut_transactions(static_cast<int32_t>(std::ranges::count(
-        found.root.cut_transactions(), false, &v1::TierCutTransaction::is_aborted)));
+    const absl::Status searched = co_await SearchPartition(client, partition, request);
+    if (searched.ok()) continue;
+    queue.clear();
+    co_return MakeError(
+        ErrorCodeOf(searched),
+        absl::StrCat(
+            "cannot restore ", partition.topic->name(), "-", partition.id.index.value(), ": ",
+            searched.message(),
+            ". If an object is damaged for good, see \"Damaged objects\" in docs/bucket.md"));
   }
   co_return absl::OkStatus();
 }

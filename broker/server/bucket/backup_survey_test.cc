@@ -55,5 +55,18 @@ TEST_F(BackupSurveyTest, RefusesAnAbsurdNumberOfPartitions) {
   EXPECT_EQ(ErrorCodeOf(Survey().status()), v1::CORRUPT_MESSAGE);
 }
 
+TEST_F(BackupSurveyTest, RefusesALostRootAndReportsAnUnfinishedFirstUpload) {
+  for (const std::string& key : world_.Keys(tier::ObjectKind::kRoot))
+    world_.store.objects().erase(key);
+  EXPECT_EQ(Survey().status().message().find("cannot restore t-3: "), 0u);
+
+  for (int i = 0; i < 2; ++i)
+    world_.store.objects().erase(world_.Keys(tier::ObjectKind::kRecords).back());
+  const auto found = Survey();
+  ASSERT_EQ(found.status(), absl::OkStatus());
+  EXPECT_FALSE(found->topics(0).partitions(0).has_unlisted_records());
+  EXPECT_TRUE(found->topics(0).partitions(3).has_unlisted_records());
+}
+
 }  // namespace
 }  // namespace conclave::broker

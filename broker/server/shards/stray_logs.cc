@@ -7,6 +7,7 @@
 
 #include "common/base/bytes/utf8.h"
 #include "common/base/error/error.h"
+#include "common/base/types/deletion_reason.h"
 
 namespace conclave::broker {
 
@@ -65,7 +66,8 @@ void StrayLogs::AddList(v1::DirectoryDescription& described) const {
 
 void StrayLogs::Delete(const std::string& path, std::function<void(const absl::Status&)> done) {
   executor_.CheckCurrent();
-  LOG(WARNING) << "an operator deletes the stray log " << path;
+  LOG(WARNING) << "an operator deletes the stray log " << path
+               << " (reason: " << DeletionReason::kRequested << ")";
   background_.Post([this, path, name = logs_.at(path).name, done = std::move(done)] {
     absl::Status deleted =
         directory_->RemoveFromQuarantine(DataDirectory::Quarantine::kStray, name);

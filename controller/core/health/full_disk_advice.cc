@@ -20,15 +20,20 @@ bool HasReplicaOn(const Topic& topic, BrokerId broker) {
 std::string FullDiskAdvice(const MetadataImage& image, BrokerId broker) {
   bool has_retention = false;
   bool has_compaction = false;
+  bool has_deleted = false;
   for (const auto& [id, topic] : image.topics()) {
-    if (IsInternalTopicName(topic->name) || topic->deletion || !HasReplicaOn(*topic, broker))
-      continue;
+    if (IsInternalTopicName(topic->name) || !HasReplicaOn(*topic, broker)) continue;
     const auto policy = topic->configs.find("cleanup.policy");
     const bool only_compacted = policy != topic->configs.end() && policy->second == "compact";
-    (only_compacted ? has_compaction : has_retention) = true;
+    (topic->deletion ? has_deleted : only_compacted ? has_compaction : has_retention) = true;
   }
   std::string advice =
       "Free some space, or move partitions to other brokers with 'conclave topic reassign'";
+  if (has_deleted) {
+    advice +=
+        ". 'conclave topic list --deleted' shows deleted topics that still use space, and "
+        "'conclave topic delete NAME --purge' removes one for good";
+  }
   if (has_retention) {
     advice +=
         ". To delete old records, shorten the retention with 'conclave topic alter NAME --set "

@@ -138,13 +138,15 @@ Json BucketStatusJson(const v1::GetBucketResponse& status) {
 }
 
 std::string RestoreText(const v1::SetBucketResponse& restored, bool is_rehearsal) {
-  std::vector<std::string> filled, empty, deleted, fewer, cut;
+  std::vector<std::string> filled, empty, deleted, fewer, cut, unlisted;
   for (const v1::RestoredTopic& topic : restored.topics()) {
     int64_t offsets = 0;
     for (int i = 0; i < topic.partitions_size(); ++i) {
       offsets += topic.partitions(i).log_end_offset() - topic.partitions(i).log_start_offset();
       if (topic.partitions(i).cut_transactions() > 0)
         cut.push_back(absl::StrCat(topic.name(), "-", i));
+      if (topic.partitions(i).has_unlisted_records())
+        unlisted.push_back(absl::StrCat(topic.name(), "-", i));
     }
     if (topic.replication_factor() < topic.former_replication_factor())
       fewer.push_back(topic.name());
@@ -163,6 +165,8 @@ std::string RestoreText(const v1::SetBucketResponse& restored, bool is_rehearsal
       ListLine("Deleted topics, which can be undeleted", deleted),
       ListLine("Topics with fewer replicas than before", fewer),
       ListLine("Partitions that may lack the last records of a committed transaction", cut),
+      ListLine("Empty partitions whose first upload has no root, and stays unread in the bucket",
+               unlisted),
       ListLine("Users that existed here already, and do not get their old passwords",
                {restored.kept_users().begin(), restored.kept_users().end()}),
       "Records that the old cluster had not uploaded are missing. Each partition ends at its own "
@@ -180,6 +184,7 @@ Json RestoreJson(const v1::SetBucketResponse& restored) {
     Json partitions = Json::Array();
     for (const v1::RestoredPartition& partition : topic.partitions()) {
       partitions.Add({{"in_bucket", partition.is_in_bucket()},
+                      {"unlisted_records", partition.has_unlisted_records()},
                       {"log_start_offset", partition.log_start_offset()},
                       {"log_end_offset", partition.log_end_offset()},
                       {"cut_transactions", partition.cut_transactions()}});
