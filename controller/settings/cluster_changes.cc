@@ -1,5 +1,6 @@
 #include "controller/settings/cluster_changes.h"
 
+#include <algorithm>
 #include <map>
 #include <string>
 #include <utility>
@@ -61,7 +62,7 @@ absl::Status PlanForDefaults(const MetadataImage& image, const ConfigMap& defaul
   // This caches the result of each comparison, because that is slow and most topics have the same
   // settings.
   std::map<ConfigMap, std::string> effects;
-  std::map<std::string, const std::string*> deletions;
+  std::map<std::string, std::string> deletions;
   for (const auto& [id, topic] : image.topics()) {
     if (IsInternalTopicName(topic->name)) continue;
     const ConfigMap after = WithDefaults(topic->own_configs, defaults);
@@ -70,12 +71,14 @@ absl::Status PlanForDefaults(const MetadataImage& image, const ConfigMap& defaul
     PlanForSettings(*topic, after, plan);
     const auto [effect, is_new] = effects.try_emplace(topic->own_configs);
     if (is_new) effect->second = DescribeAddedDeletion(topic->configs, after);
-    if (!effect->second.empty()) deletions[topic->name] = &effect->second;
+    std::string deletion =
+        effect->second.empty() ? DescribeDeletedBackup(image, *topic, after) : effect->second;
+    if (!deletion.empty()) deletions[topic->name] = std::move(deletion);
   }
   for (const auto& [name, effect] : deletions) {
     v1::AddedDeletion& deletion = *response.add_deletions();
     deletion.set_topic(name);
-    deletion.set_effect(*effect);
+    deletion.set_effect(effect);
   }
   return absl::OkStatus();
 }
@@ -94,9 +97,17 @@ void AddDeletedOffsets(const MetadataImage& image, const ConfigMap& before, cons
                    DurationWithUnit(retention.milliseconds()), " (offsets.retention.minutes)"));
 }
 
+// A broker also needs room while it lacks four times its reserve.
+DeletedTopicPolicy PolicyInEffect(const ConfigMap& settings) {
+  DeletedTopicPolicy policy = DeletedTopicPolicy::Of(settings);
+  const uint64_t reserve = WithLiveSettings(BrokerConfig(), settings).free_bytes_min;
+  policy.free_bytes_min = std::max(policy.free_bytes_min, std::min(reserve, UINT64_MAX / 4) * 4);
+  return policy;
+}
+
 void AddPurgedTopics(const MetadataImage& image, const ConfigMap& before, const ConfigMap& after,
                      v1::AlterConfigsResponse& response) {
-  if (!DeletedTopicPolicy::Of(before).KeepsMoreThan(DeletedTopicPolicy::Of(after))) return;
+  if (!PolicyInEffect(before).KeepsMoreThan(PolicyInEffect(after))) return;
   for (const auto& [name, ids] : DeletedTopicsByName(image)) {
     v1::AddedDeletion& deletion = *response.add_deletions();
     deletion.set_topic(name);
@@ -119,13 +130,7 @@ absl::Status CheckDeletions(const ConfigMap& before, const v1::AlterConfigsReque
             key, ". Nothing was changed. Use IncrementalAlterConfigs, or 'conclave config'"));
   }
   if (request.allow_deletion()) return absl::OkStatus();
-  return WithCause(
-      MakeError(v1::POLICY_VIOLATION,
-                absl::StrCat("this change can delete records of ", count,
-                             count == 1 ? " topic" : " topics",
-                             ". Nothing was changed. If you want this, repeat the command with "
-                             "--allow-deletion, or the request with allow_deletion")),
-      v1::Error::DELETION_NOT_ALLOWED);
+  return DeletionNotAllowed(absl::StrCat("records of ", count, count == 1 ? " topic" : " topics"));
 }
 
 }  // namespace
@@ -147,7 +152,8 @@ absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterBrokerConfigs(
   const ConfigMap inherited = name.empty() ? ConfigMap() : image.ClusterConfigs();
   AddDeletedOffsets(image, WithDefaults(before, inherited), WithDefaults(after, inherited),
                     change.response);
-  AddPurgedTopics(image, before, after, change.response);
+  AddPurgedTopics(image, WithDefaults(before, inherited), WithDefaults(after, inherited),
+                  change.response);
   RETURN_IF_ERROR(CheckDeletions(before, request, change.response));
   auto records = ConfigRecords(v1::CONFIG_RESOURCE_BROKER, name, before, after);
   if (request.validate_only() || records.empty()) return change;

@@ -6,6 +6,7 @@
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/config/group_config.h"
+#include "common/data/config/retention_changes.h"
 #include "common/data/metadata/topic_name.h"
 #include "controller/core/base/batch_builder.h"
 #include "controller/core/base/config_changes.h"
@@ -42,6 +43,10 @@ absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterGroupConfigs(
                    ApplyAlterations(GroupSettings(), image.feature_level(), before, request));
   RETURN_IF_ERROR(CheckGroupSettings(after));
   RETURN_IF_ERROR(CheckDeadLetterTopic(before, after, check_write));
+  if (const std::string deletion = DescribeAddedDeletionOfGroup(before, after);
+      !deletion.empty() && !request.allow_deletion()) {
+    return DeletionNotAllowed(absl::StrCat("records that fail in group ", group, ". ", deletion));
+  }
   if (before.empty() && !after.empty() && image.group_configs().size() >= kMaxGroupsWithSettings) {
     return MakeError(v1::POLICY_VIOLATION,
                      absl::StrCat(kMaxGroupsWithSettings,

@@ -61,6 +61,16 @@ class ApplyTest(unittest.TestCase):
                          [("topic", True), ("quota", True)] + 3 * [("acl", True)])
         self.assertEqual(self.cluster.must("export"), text)
 
+    def test_fewer_replicas_and_less_protection_need_the_flag(self):
+        topic = "topic = [{name = 't', replicas = %d, config = {%s}}]"
+        for safe, risky in ((topic % (2, "deletion.protection = true"), topic % (2, "")),
+                            (topic % (2, ""), topic % (1, "")),
+                            ("[settings]\ntopic.deletion.protection = true", "[settings]")):
+            self.apply(safe)
+            self.assertIn("--allow-deletion", self.apply(risky, exit_code=1).stderr)
+            self.apply(safe, "--dry-run")
+            self.apply(risky, "--allow-deletion")
+
     def test_changes_partitions_replicas_and_settings(self):
         self.apply("topic = [{name = 't', replicas = 1, config = {segment.ms = '1h'}}]")
         wanted = "topic = [{name = 't', partitions = 3, replicas = 2, config = {retention.ms = -1}}]"

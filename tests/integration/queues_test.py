@@ -181,6 +181,14 @@ class QueuesTest(unittest.TestCase):
         self.assertEqual([redrive("--skip-invalid"), redrive()], [0, 0])
         self.assertEqual(self.values(self.name), [*"ababa", "forged"])
 
+    def test_giving_up_dead_letters_needs_the_flag(self):
+        self.create("a")
+        key, group = "errors.deadletterqueue.topic.name", ("--group", self.name)
+        for change in (("unset", key), ("set", key + "="), ("set", "errors.deadletterqueue.copy.record.enable=false")):
+            self.assert_fails(self.cluster.cli("config", *change, *group), "--allow-deletion")
+        self.must("config", "set", key + "=other", *group)
+        self.must("config", "unset", key, *group, "--allow-deletion")
+
     def test_an_unusable_topic_for_dead_letters(self):
         setting = "config", "set", "--group", self.name, f"errors.deadletterqueue.topic.name={self.dead}"
         self.assertRegex(self.cluster.cli(*setting).stderr, "topic .* does not exist.*\n.*exactly this name")

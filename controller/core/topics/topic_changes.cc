@@ -23,18 +23,14 @@
 namespace conclave::controller {
 namespace {
 
-absl::Status CheckKeepsRecords(const Topic& topic, const ConfigMap& after) {
-  const std::string deletion =
-      DescribeAddedDeletion(WithRequiredTopicConfigs(topic.name, topic.configs),
-                            WithRequiredTopicConfigs(topic.name, after));
+absl::Status CheckKeepsRecords(const MetadataImage& image, const Topic& topic,
+                               const ConfigMap& after) {
+  std::string deletion = DescribeAddedDeletion(WithRequiredTopicConfigs(topic.name, topic.configs),
+                                               WithRequiredTopicConfigs(topic.name, after));
+  if (deletion.empty()) deletion = DescribeDeletedBackup(image, topic, after);
   if (deletion.empty()) return absl::OkStatus();
-  return WithCause(
-      MakeError(v1::POLICY_VIOLATION,
-                absl::StrCat("this change can delete records that topic ", topic.name,
-                             " keeps now. ", deletion,
-                             ". Nothing was changed. If you want this, repeat the command with "
-                             "--allow-deletion, or the request with allow_deletion")),
-      v1::Error::DELETION_NOT_ALLOWED);
+  return DeletionNotAllowed(
+      absl::StrCat("records that topic ", topic.name, " keeps now. ", deletion));
 }
 
 bool MinimumChanges(const Topic& topic, const ConfigMap& after) {
@@ -65,7 +61,7 @@ absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterConfigs(
   RETURN_IF_ERROR(CheckHasBucketFor(image, topic->own_configs, own));
   RETURN_IF_ERROR(CheckMayCompact(image, *topic, after));
   if (!request.allow_deletion()) {
-    RETURN_IF_ERROR(CheckKeepsRecords(*topic, after));
+    RETURN_IF_ERROR(CheckKeepsRecords(image, *topic, after));
   }
   Change<v1::AlterConfigsResponse> change;
   if (request.validate_only()) return change;

@@ -138,8 +138,8 @@ void AddApplyCommand(Command& app, const Globals& globals, Run& run) {
   command->AddFlag("--delete-topics", arguments->options.delete_topics,
                    "Delete the topics that are not in the file, with all their records");
   command->AddFlag("--allow-deletion", arguments->options.allow_deletion,
-                   "Allow settings that can delete records, such as a shorter retention or another "
-                   "cleanup.policy");
+                   "Allow changes that can delete records, such as a shorter retention, fewer "
+                   "replicas, or the end of deletion.protection");
   command->AddFlag(
       "--allow-admin-removal", arguments->options.allow_admin_removal,
       "Allow changes of ACLs and roles that take the permission to alter the cluster from a "

@@ -109,4 +109,12 @@ Json Plan::ToJson() const {
   return {{"changes", changes}, {"notes", ArrayOf(notes_)}};
 }
 
+absl::Status NeedsAllowDeletion(const std::string& effect) {
+  return WithCause(
+      MakeError(v1::POLICY_VIOLATION,
+                absl::StrCat("the file ", effect,
+                             ". If you want this, repeat the command with --allow-deletion")),
+      v1::Error::DELETION_NOT_ALLOWED);
+}
+
 }  // namespace conclave::tools

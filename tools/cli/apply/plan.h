@@ -83,6 +83,10 @@ class Plan {
   std::set<std::string> risks_of_defaults_;
 };
 
+// Returns the error for a change that only a file needs --allow-deletion for, because a file can be
+// outdated or lack a line. `effect` continues the sentence "the file".
+absl::Status NeedsAllowDeletion(const std::string& effect);
+
 }  // namespace conclave::tools
 
 #endif  // CONCLAVE_TOOLS_CLI_APPLY_PLAN_H_

@@ -62,6 +62,9 @@ std::string RiskOf(const std::string& topic_key) {
                           "delete.retention.ms", "min.compaction.lag.ms"}) {
     if (topic_key == key) return "retention";
   }
+  for (const char* key : {"remote.storage.enable", "remote.log.delete.on.disable"}) {
+    if (topic_key == key) return "tiering";
+  }
   for (const char* key :
        {"unclean.leader.election.enable", "min.insync.replicas", "flush.policy"}) {
     if (topic_key == key) return key;

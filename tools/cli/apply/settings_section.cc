@@ -6,6 +6,7 @@
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/config/cluster_settings.h"
+#include "common/data/config/topic_config.h"
 #include "common/data/config/topic_defaults.h"
 #include "tools/cli/config/deletion_text.h"
 #include "tools/cli/session/admin_session.h"
@@ -51,6 +52,9 @@ absl::Status SettingsSection::AddToPlan(const ApplyOptions& options, AdminSessio
       plan.risks_of_defaults().insert(risk);
   }
   PlannedChange change{PlannedChange::Action::kChange, key(), "of the cluster", difference.lines};
+  if (!options.allow_deletion && IsProtectedFromDeletion(TopicDefaultsOf(current_)) &&
+      !IsProtectedFromDeletion(TopicDefaultsOf(wanted_)))
+    change.error = NeedsAllowDeletion("ends the default protection of topics against deletion");
   request.set_validate_only(true);
   request.set_allow_deletion(true);
   // Plan::Validate() repeats the request, and reports its error.

@@ -1,5 +1,6 @@
 #include "tools/cli/apply/topic_planner.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -29,6 +30,20 @@ Plan::Send SendOne(AdminSession* session, Method method, Request request) {
 
 std::string NumberOrDefault(const std::optional<int32_t>& number) {
   return number ? absl::StrCat(*number) : "(default)";
+}
+
+bool EndsProtection(const v1::TopicDescription& topic, const TopicSpec& wanted) {
+  return std::ranges::any_of(topic.configs(), [&wanted](const v1::ConfigEntry& entry) {
+    if (entry.key() != kDeletionProtection || entry.value() != "true") return false;
+    const auto own = wanted.config.find(kDeletionProtection);
+    return (own == wanted.config.end() ? entry.default_value() : own->second) != "true";
+  });
+}
+
+bool LosesReplicas(const v1::TopicDescription& topic, int32_t replicas) {
+  return std::ranges::any_of(topic.partitions(), [replicas](const auto& partition) {
+    return partition.replicas_size() - partition.removing_size() > replicas;
+  });
 }
 
 PlannedChange CreationOf(const TopicSpec& topic) {
@@ -83,7 +98,7 @@ void TopicPlanner::CreateInOneRequest(std::span<const TopicSpec> topics) {
 
 absl::Status TopicPlanner::Alter(const v1::TopicDescription& topic, const TopicSpec& wanted) {
   ASSIGN_OR_RETURN(const TopicSpec current, TopicSpec::FromDescription(topic));
-  AlterSettings(current, wanted);
+  AlterSettings(topic, current, wanted);
   if (wanted.partitions && wanted.partitions != current.partitions) {
     AlterPartitions(current, *wanted.partitions);
   }
@@ -95,12 +110,13 @@ absl::Status TopicPlanner::Alter(const v1::TopicDescription& topic, const TopicS
   // This request comes after the creation of new partitions, so that they get the wanted number of
   // replicas, too.
   if (wanted.replicas && wanted.replicas != current.replicas) {
-    AlterReplicas(current, *wanted.replicas);
+    AlterReplicas(topic, current, *wanted.replicas);
   }
   return absl::OkStatus();
 }
 
-void TopicPlanner::AlterSettings(const TopicSpec& current, const TopicSpec& wanted) {
+void TopicPlanner::AlterSettings(const v1::TopicDescription& topic, const TopicSpec& current,
+                                 const TopicSpec& wanted) {
   const auto difference =
       SettingDifference::Between(TopicSettings(), current.config, wanted.config);
   if (difference.lines.empty()) return;
@@ -113,6 +129,8 @@ void TopicPlanner::AlterSettings(const TopicSpec& current, const TopicSpec& want
   request.set_allow_deletion(options_.allow_deletion);
   request.set_timeout_ms(options_.timeout_ms);
   PlannedChange change{PlannedChange::Action::kChange, "topic", current.name, difference.lines};
+  if (!options_.allow_deletion && EndsProtection(topic, wanted))
+    change.error = NeedsAllowDeletion("ends the protection of this topic against deletion");
   // In either order of the two requests, the topic could lose records between them.
   for (const std::string& key : difference.Keys()) {
     if (!plan_.risks_of_defaults().contains(RiskOf(key))) continue;
@@ -142,11 +160,14 @@ void TopicPlanner::AlterPartitions(const TopicSpec& current, int32_t partitions)
   plan_.AddGrowingTopic(current.name);
 }
 
-void TopicPlanner::AlterReplicas(const TopicSpec& current, int32_t replicas) {
+void TopicPlanner::AlterReplicas(const v1::TopicDescription& topic, const TopicSpec& current,
+                                 int32_t replicas) {
   PlannedChange change{PlannedChange::Action::kChange, "topic", current.name};
   change.details = {absl::StrCat(
       "replicas: ", current.replicas ? absl::StrCat(*current.replicas) : "(different numbers)",
       " -> ", replicas)};
+  if (!options_.allow_deletion && LosesReplicas(topic, replicas))
+    change.error = NeedsAllowDeletion("deletes replicas of this topic");
   v1::ReassignPartitionsRequest request;
   request.set_topic(current.name);
   request.set_replication_factor(replicas);

@@ -27,9 +27,10 @@ class TopicPlanner {
 
  private:
   void CreateInOneRequest(std::span<const TopicSpec> topics);
-  void AlterSettings(const TopicSpec& current, const TopicSpec& wanted);
+  void AlterSettings(const v1::TopicDescription& topic, const TopicSpec& current,
+                     const TopicSpec& wanted);
   void AlterPartitions(const TopicSpec& current, int32_t partitions);
-  void AlterReplicas(const TopicSpec& current, int32_t replicas);
+  void AlterReplicas(const v1::TopicDescription& topic, const TopicSpec& current, int32_t replicas);
 
   const ApplyOptions options_;
   AdminSession* const session_;

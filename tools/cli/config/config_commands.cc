@@ -111,7 +111,9 @@ void PrintDeletions(const v1::AlterConfigsResponse& response) {
 // The error of the controller names no topics, so this asks for them.
 int ReportRefusal(AdminSession& session, v1::AlterConfigsRequest request,
                   const absl::Status& error) {
-  if (CauseOf(error) != v1::Error::DELETION_NOT_ALLOWED) return Report(error);
+  if (CauseOf(error) != v1::Error::DELETION_NOT_ALLOWED ||
+      request.resource() == v1::CONFIG_RESOURCE_GROUP)
+    return Report(error);
   request.set_validate_only(true);
   request.set_allow_deletion(true);
   const auto listed = session.Call(&AdminClient::AlterBrokerConfigs, std::move(request));
