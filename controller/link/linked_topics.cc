@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <set>
 #include <string>
 #include <utility>
@@ -13,6 +14,7 @@
 #include "common/base/types/strong_int.h"
 #include "common/data/link/followed_settings.h"
 #include "common/data/link/name_filter.h"
+#include "common/data/metadata/acl.h"
 #include "common/data/metadata/topic.h"
 #include "conclave/v1/metadata_records.pb.h"
 #include "controller/core/base/batch_builder.h"
@@ -23,6 +25,21 @@
 
 namespace conclave::controller {
 namespace {
+
+// Returns the ACLs that a link gets with the topics that it takes over, by the names of the topics.
+// It removes those that the source has revoked. All other kinds of ACLs stay with the operator.
+std::multimap<std::string, v1::Acl> AclsToTakeOver(const MetadataImage& image,
+                                                   const v1::LinkRecord& link) {
+  std::multimap<std::string, v1::Acl> acls;
+  if (link.topics_to_take_over().empty()) return acls;
+  for (const v1::Acl& acl : image.security().acls->ToList()) {
+    const std::string_view user = UserNameIn(acl.principal());
+    if (acl.resource_type() == v1::RESOURCE_TYPE_TOPIC && !acl.prefixed() && !acl.deny() &&
+        !user.empty() && user != "*")
+      acls.emplace(acl.name(), acl);
+  }
+  return acls;
+}
 
 // Plans the changes of one request on a copy of the metadata, so that each sees the earlier ones.
 class TopicFollower {
@@ -108,6 +125,12 @@ class TopicFollower {
                        " at the source. Add partitions at the source, or delete the topic here"));
     }
     BatchBuilder builder(now_.wall);
+    for (auto [acl, end] = acls_.equal_range(topic.name); acl != end; ++acl) {
+      v1::MetadataRecord mark;
+      mark.mutable_copied_acl()->set_link_id(link_.id());
+      *mark.mutable_copied_acl()->mutable_acl() = acl->second;
+      builder.Add(std::move(mark));
+    }
     builder.Add(LinkingRecord(topic.id.ToBytes(), wanted));
     return Add(builder.Take());
   }
@@ -138,6 +161,7 @@ class TopicFollower {
   const ReplicaReports& reports_;
   const v1::LinkRecord& link_;
   const NameFilter filter_{link_.settings()};
+  const std::multimap<std::string, v1::Acl> acls_ = AclsToTakeOver(image_, link_);
   const Now now_;
   Random random_;
   Batches batches_;

@@ -27,6 +27,7 @@ void HideParts(Permissions& permissions, v1::TopicDescription& topic) {
   if (sees_configs && topic.has_error()) *topic.mutable_configs_error() = topic.error();
   if (!sees_configs) {
     topic.clear_configs();
+    topic.clear_source_cluster_id();
     *topic.mutable_configs_error() =
         ErrorFromStatus(MakeError(v1::TOPIC_AUTHORIZATION_FAILED,
                                   "the user lacks the permission describe-configs on this topic"));

@@ -136,6 +136,12 @@ class PlainLinkTest(LinkCase):
         self.assertCountEqual(self.old.must("consume", "ledger", "--share-group", "jobs", "--count", 5).split(),
                               [f"kept-{i}" for i in range(5)])
 
+    def test_a_topic_is_not_taken_over_from_its_own_copy(self):
+        self.link("circle")
+        self.refused(self.old, "only a read-only copy", "link", "create", "circle", *origin(self.new),
+                     "--topics", "circle", "--take-over", "--yes")
+        write(self.old, "circle", 1)
+
     def test_the_way_back_names_the_records_that_the_old_cluster_has_deleted(self):
         self.link("trail")
         self.new.must("link", "promote", "trail")
@@ -212,7 +218,31 @@ class SecuredLinkTest(LinkCase):
     def may(self, operation, *resource):
         return self.new.cli("acl", "explain", "--user", "shop", "--operation", operation, *resource).returncode == 0
 
-    def test_a_source_cannot_change_the_acls_of_a_group_of_this_cluster(self):
+    def test_a_denial_is_copied_although_a_prefix_allows_the_group_here(self):
+        self.old.must("topic", "create", "orders")
+        self.old.must("offsets", "set", "shop-billing", "orders", "--to", "end")
+        acl = "acl", "add", "--user", "shop", "--operation", "read"
+        self.old.must(*acl, "--group", "shop-billing", "--deny")
+        self.new.must(*acl, "--group-prefix", "shop-")
+        self.new.must("link", "create", "old", *self.login)
+        self.new.must("link", "promote", "old", "--timeout", 60)
+        self.assertEqual([self.may("read", "--group", it) for it in ("shop-cart", "shop-billing")], [True, False])
+
+    def test_a_take_over_removes_or_names_what_the_source_has_revoked(self):
+        acl = "--user", "shop", "--topic", "orders", "--operation"
+        for cluster in self.old, self.new:
+            cluster.must("topic", "create", "orders", "--partitions", 1)
+            cluster.must("acl", "add", *acl, "read")
+        self.new.must("acl", "add", *acl, "write")
+        self.new.must("acl", "add", "--user", "mallory", "--operation", "read", "--topic-prefix", "ord")
+        self.new.must("link", "create", "old", *self.login, "--take-over", "--yes")
+        wait_until(lambda: not self.may("write", "--topic", "orders"), "the earlier revocation applies")
+        self.assertTrue(self.may("read", "--topic", "orders"))
+        self.old.must("acl", "remove", *acl, "read")
+        wait_until(lambda: not self.may("read", "--topic", "orders"), "a later revocation applies")
+        wait_until(lambda: "mallory" in str(status(self.new, "old")), "the link names the prefix")
+
+    def test_a_source_cannot_allow_anything_in_a_group_of_this_cluster(self):
         self.old.must("topic", "create", "orders")
         self.new.must("acl", "add", "--user", "accountant", "--operation", "read", "--group", "ours")
         for group in ("ours", "theirs"):

@@ -97,12 +97,20 @@ DescribedSettings SettingsOfTopic(const absl::StatusOr<v1::DescribeTopicsRespons
   if (topic.has_configs_error() || (topic.has_error() && topic.configs().empty()))
     return StatusFromError(topic.has_configs_error() ? topic.configs_error() : topic.error());
   // The list of partitions is empty if the client lacks the permission to describe the topic.
-  if (topic.partitions().empty())
-    return DescribeTopicSettings(OwnSettings(topic), ClusterDefaults(topic),
-                                 kDefaultReplicationFactor);
-  const v1::PartitionDescription& first = topic.partitions(0);
-  return DescribeTopicSettings(OwnSettings(topic), ClusterDefaults(topic),
-                               static_cast<size_t>(first.replicas_size() - first.adding_size()));
+  size_t replicas = kDefaultReplicationFactor;
+  if (!topic.partitions().empty()) {
+    const v1::PartitionDescription& first = topic.partitions(0);
+    replicas = static_cast<size_t>(first.replicas_size() - first.adding_size());
+  }
+  auto settings = DescribeTopicSettings(OwnSettings(topic), ClusterDefaults(topic), replicas);
+  if (topic.has_source_cluster_id()) {
+    constexpr int8_t kStringType = 2;
+    settings.push_back({{kLinkSourceClusterId, topic.source_cluster_id()},
+                        kStringType,
+                        "The cluster from which a link copies this topic.",
+                        /*is_read_only=*/true});
+  }
+  return settings;
 }
 
 void AddConfigs(const DescribeConfigsRequest& request,

@@ -101,4 +101,48 @@ absl::StatusOr<AclPlan> AclPlan::Make(const std::vector<v1::Acl>& source,
   return plan;
 }
 
+bool AclPlan::LeaveAlone(const std::string& group, const AclSet& present) {
+  const bool lacks_permission = AllowNothingNew(group, present);
+  const auto planned = wanted.extract({v1::RESOURCE_TYPE_GROUP, group});
+  if (!planned) return false;
+  for (const v1::Acl& acl : planned.mapped().ToList()) {
+    if (present.Contains(acl)) continue;
+    omissions.insert(absl::StrCat("the ACL '", SourceText(ToText(acl)),
+                                  "' is not copied, because the group is in use here. Create it "
+                                  "with 'conclave acl add --deny'"));
+  }
+  return lacks_permission;
+}
+
+bool AclPlan::AllowNothingNew(const std::string& group, const AclSet& present) {
+  const auto planned = wanted.find({v1::RESOURCE_TYPE_GROUP, group});
+  if (planned == wanted.end()) return false;
+  const size_t before = planned->second.size();
+  for (const v1::Acl& acl : planned->second.ToList()) {
+    if (!acl.deny() && !present.Contains(acl)) planned->second.Remove(acl);
+  }
+  return planned->second.size() < before;
+}
+
+void AclPlan::ReportSurplus(const std::vector<v1::Acl>& own, const std::vector<v1::Acl>& source) {
+  AclSet at_source;
+  for (const v1::Acl& acl : source) {
+    if (CheckAcl(acl).ok()) at_source.Add(acl);
+  }
+  for (const v1::Acl& acl : own) {
+    if (acl.deny() || at_source.Contains(acl)) continue;
+    const bool is_for_all = !acl.prefixed() && acl.name() == "*";
+    const auto first = wanted.lower_bound({acl.resource_type(), is_for_all ? "" : acl.name()});
+    if (first == wanted.end() || first->first.first != acl.resource_type() ||
+        first->second.Contains(acl))
+      continue;
+    const std::string& name = first->first.second;
+    if (!is_for_all && !(acl.prefixed() ? name.starts_with(acl.name()) : name == acl.name()))
+      continue;
+    omissions.insert(absl::StrCat(
+        "the ACL '", SourceText(ToText(acl)),
+        "' exists only here. If it was revoked at the source, run 'conclave acl remove'"));
+  }
+}
+
 }  // namespace conclave::link

@@ -26,11 +26,21 @@ struct AclPlan {
   static absl::StatusOr<AclPlan> Make(const std::vector<v1::Acl>& source,
                                       const std::set<AclResource>& resources, bool with_wildcards);
 
+  // Leaves the ACLs of a group as they are, and reports each denial that `present` therefore lacks.
+  // Returns true if it also lacks a permission.
+  bool LeaveAlone(const std::string& group, const AclSet& present);
+  // Drops the permissions for a group that `present` lacks, and returns true if there were any.
+  // Denials and revocations stay in the plan.
+  bool AllowNothingNew(const std::string& group, const AclSet& present);
+  // Reports each of the `own` ACLs that allows something on a resource of the plan, and that
+  // `source` lacks.
+  void ReportSurplus(const std::vector<v1::Acl>& own, const std::vector<v1::Acl>& source);
+
   // Each resource has an entry, unless its name is "*".
   std::map<AclResource, AclSet> wanted;
   // The ACLs of the source that are left out because they allow something with a wildcard.
   AclSet wildcards;
-  // Each text names an ACL that Conclave cannot store.
+  // Each text names an ACL in which the two clusters will differ.
   std::set<std::string> omissions;
 };
 

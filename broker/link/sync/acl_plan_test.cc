@@ -61,5 +61,31 @@ TEST(AclPlanTest, ASourceCannotGivePermissionsToRolesOrGroups) {
   }
 }
 
+TEST(AclPlanTest, ADenialForAProtectedGroupIsCopiedOrReported) {
+  const v1::Acl denial = ReadAcl("User:b", "shop", false, true);
+  AclPlan plan = *AclPlan::Make({ReadAcl("User:a", "shop", false, false), denial},
+                                {{v1::RESOURCE_TYPE_GROUP, "shop"}}, false);
+  EXPECT_TRUE(plan.AllowNothingNew("shop", {}));
+  EXPECT_EQ(plan.wanted.begin()->second.size(), 1u);
+  EXPECT_TRUE(plan.wanted.begin()->second.Contains(denial));
+  EXPECT_FALSE(plan.LeaveAlone("shop", {}));
+  EXPECT_TRUE(plan.wanted.empty());
+  ASSERT_EQ(plan.omissions.size(), 1u);
+  EXPECT_NE(plan.omissions.begin()->find("deny User:b"), std::string::npos);
+}
+
+TEST(AclPlanTest, ReportsThePermissionsThatOnlyThisClusterHas) {
+  const std::vector<v1::Acl> source = {ReadAcl("User:a", "sh", true, false)};
+  AclPlan plan = *AclPlan::Make(source, {{v1::RESOURCE_TYPE_GROUP, "shop"}}, false);
+  plan.ReportSurplus({source[0], ReadAcl("User:b", "sh", false, false),
+                      ReadAcl("User:b", "a", true, false), ReadAcl("User:b", "shop", false, true)},
+                     source);
+  EXPECT_TRUE(plan.omissions.empty());
+  plan.ReportSurplus({ReadAcl("User:b", "sh", true, false), ReadAcl("User:b", "*", false, false),
+                      ReadAcl("Role:b", "shop", false, false)},
+                     source);
+  EXPECT_EQ(plan.omissions.size(), 3u);
+}
+
 }  // namespace
 }  // namespace conclave::link

@@ -22,9 +22,7 @@ void ProtectGroupsWithOwnAcls(const MetadataImage& image, uint64_t link, AclScop
          group != scope.resources.end() &&
          (acl.prefixed() ? group->second.starts_with(acl.name()) : group->second == acl.name());
          ++group)
-      scope.protected_groups.emplace(group->second,
-                                     "it has ACLs of its own here. To allow it, select the group "
-                                     "with 'conclave link alter --groups'");
+      scope.groups_with_own_acls.insert(group->second);
   }
 }
 
@@ -35,10 +33,13 @@ Future<AclScope> AclScope::Find(const LinkEnds& ends, const CopiedGroups& groups
   AclScope scope;
   if (image.links().Find(ends.link.id()) == nullptr) co_return scope;
   for (const auto& [name, group] : groups) {
-    if (!group.error.ok() || group.HasMoved()) continue;
+    if (!group.error.ok()) continue;
     scope.resources.emplace(v1::RESOURCE_TYPE_GROUP, name);
-    if (group.has_other_topics)
-      scope.protected_groups[name] = "it has other offsets here than those that the link copies";
+    if (group.HasMoved()) {
+      scope.moved_groups.insert(name);
+    } else if (group.has_other_topics) {
+      scope.groups_with_other_offsets.insert(name);
+    }
   }
   const NameFilter filter(ends.link.settings());
   std::set<std::string> unlisted;

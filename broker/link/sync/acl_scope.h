@@ -1,7 +1,6 @@
 #ifndef CONCLAVE_BROKER_LINK_SYNC_ACL_SCOPE_H_
 #define CONCLAVE_BROKER_LINK_SYNC_ACL_SCOPE_H_
 
-#include <map>
 #include <set>
 #include <string>
 
@@ -20,9 +19,12 @@ struct AclScope {
   static Future<AclScope> Find(const LinkEnds& ends, const CopiedGroups& groups);
 
   std::set<AclResource> resources;
-  // The link must not change the ACLs of these groups, because they belong to this cluster. A
-  // source can claim any name by committing an offset. The value is the reason, for operators.
-  std::map<std::string, const char*> protected_groups;
+  // A source can claim any name by committing an offset. So the link changes no ACLs of the groups
+  // that applications of this cluster use. These have moved, or have other offsets here.
+  std::set<std::string> moved_groups;
+  std::set<std::string> groups_with_other_offsets;
+  // The link allows nothing new in the groups for which an operator has created an ACL here.
+  std::set<std::string> groups_with_own_acls;
 };
 
 }  // namespace conclave::link

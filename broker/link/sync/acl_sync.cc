@@ -21,15 +21,30 @@
 namespace conclave::link {
 namespace {
 
-// Removes the protected groups from the plan, and reports those that would have got an ACL.
 void SpareProtectedGroups(const AclScope& scope, const AclSet& present, AclPlan& plan) {
-  for (const auto& [name, why] : scope.protected_groups) {
-    const auto wanted = plan.wanted.extract({v1::RESOURCE_TYPE_GROUP, name});
-    if (wanted && !std::ranges::all_of(wanted.mapped().ToList(),
-                                       [&](const auto& acl) { return present.Contains(acl); }))
-      plan.omissions.insert(
-          absl::StrCat("the ACLs of group ", SourceText(name), " are not copied, because ", why));
+  const auto report = [&plan](const std::string& group, const char* why) {
+    plan.omissions.insert(absl::StrCat("the permissions for group ", SourceText(group),
+                                       " are not copied, because ", why));
+  };
+  for (const std::string& group : scope.moved_groups) plan.LeaveAlone(group, present);
+  for (const std::string& group : scope.groups_with_other_offsets) {
+    if (plan.LeaveAlone(group, present))
+      report(group, "it has other offsets here than those that the link copies");
   }
+  for (const std::string& group : scope.groups_with_own_acls) {
+    if (plan.AllowNothingNew(group, present))
+      report(group,
+             "it has ACLs of its own here. To allow it, select the group with 'conclave link alter "
+             "--groups'");
+  }
+}
+
+// Returns the ACLs of this cluster that the link cannot remove.
+std::vector<v1::Acl> OwnAcls(const MetadataImage& image, uint64_t link) {
+  if (image.links().Find(link) == nullptr) return {};
+  std::vector<v1::Acl> acls = image.security().acls->ToList();
+  std::erase_if(acls, [&](const v1::Acl& acl) { return image.links().AclsOf(link).Contains(acl); });
+  return acls;
 }
 
 std::vector<v1::UpdateLinkRequest> AclRequests(const MetadataImage& image, uint64_t link,
@@ -76,6 +91,9 @@ Future<absl::StatusOr<std::vector<std::string>>> SyncAcls(const LinkEnds& ends,
   const AclScope scope = co_await AclScope::Find(ends, groups);
   CO_ASSIGN_OR_RETURN(AclPlan plan,
                       AclPlan::Make(*acls, scope.resources, choice == v1::LINK_ACLS_WILDCARDS));
+  // After a take-over, the ACLs of this cluster are older than those of the source.
+  if (!ends.link.topics_to_take_over().empty())
+    plan.ReportSurplus(OwnAcls(ends.local.image(), ends.link.id()), *acls);
   SpareProtectedGroups(scope, *ends.local.image().security().acls, plan);
   omissions.insert(omissions.end(), plan.omissions.begin(), plan.omissions.end());
   for (const v1::Acl& acl : plan.wildcards.ToList()) {

@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "broker/link/source/source_settings.h"
 #include "common/base/error/coroutine_macros.h"
+#include "common/data/config/topic_config.h"
 #include "common/data/link/followed_settings.h"
 #include "common/data/link/linked_topics.h"
 #include "common/data/link/name_filter.h"
@@ -28,6 +29,27 @@ bool IsUpToDate(const MetadataImage& image, uint64_t link, const std::string& na
          MissingSettings(settings, topic->own_configs, topic->configs).empty();
 }
 
+absl::Status CheckIsOriginal(const SourceSettings& settings) {
+  const auto origin = settings.values.find(kLinkSourceClusterId);
+  if (origin == settings.values.end()) return absl::OkStatus();
+  return MakeError(
+      v1::POLICY_VIOLATION,
+      absl::StrCat("the source has only a read-only copy of it from the cluster ", origin->second,
+                   ", which may lack records of this cluster. If that copy should replace the "
+                   "topic here, first run 'conclave link promote' at the source"));
+}
+
+// The source may have become a copy since the operator has allowed the take-over.
+absl::Status CheckTakeOver(const LinkEnds& ends, const std::string& name,
+                           const SourceSettings& settings) {
+  const MetadataImage& image = ends.local.image();
+  const Topic* topic = image.FindTopic(name);
+  const bool takes_over =
+      topic != nullptr && image.links().CopyingLinkOf(topic->id) == 0 &&
+      std::ranges::count(ends.link.topics_to_take_over(), topic->id.ToBytes()) > 0;
+  return takes_over ? CheckIsOriginal(settings) : absl::OkStatus();
+}
+
 Future<absl::Status> SyncSomeTopics(const LinkEnds& ends, const SourceMetadata& metadata,
                                     std::vector<std::string> names, TopicOmissions& omissions) {
   CO_ASSIGN_OR_RETURN(
@@ -36,7 +58,8 @@ Future<absl::Status> SyncSomeTopics(const LinkEnds& ends, const SourceMetadata& 
   v1::UpdateLinkRequest request;
   request.set_link_id(ends.link.id());
   for (const auto& [name, read] : settings) {
-    const auto followed = read.ok() ? FollowSettings(read->values) : read.status();
+    const absl::Status usable = read.ok() ? CheckTakeOver(ends, name, *read) : read.status();
+    const auto followed = usable.ok() ? FollowSettings(read->values) : usable;
     if (!followed.ok()) {
       omissions.topics[name] = std::string(followed.status().message());
       continue;
@@ -90,6 +113,22 @@ Future<absl::StatusOr<TopicOmissions>> SyncTopics(const LinkEnds& ends) {
         co_await SyncSomeTopics(ends, *metadata, {some.begin(), some.end()}, omissions));
   }
   co_return omissions;
+}
+
+Future<absl::Status> CheckAreOriginals(SourceCluster& source, std::vector<std::string> names) {
+  for (size_t i = 0; i < names.size(); i += kTopicsAtOnce) {
+    const auto some = std::span(names).subspan(i, std::min(kTopicsAtOnce, names.size() - i));
+    CO_ASSIGN_OR_RETURN(
+        const auto settings,
+        co_await ReadSettings(source, "", SettingsOwner::kTopic, {some.begin(), some.end()}));
+    for (const auto& [name, read] : settings) {
+      const absl::Status checked = read.ok() ? CheckIsOriginal(*read) : read.status();
+      if (!checked.ok())
+        co_return MakeError(ErrorCodeOf(checked),
+                            absl::StrCat("cannot take over topic ", name, ": ", checked.message()));
+    }
+  }
+  co_return absl::OkStatus();
 }
 
 }  // namespace conclave::link

@@ -34,6 +34,10 @@ std::vector<std::string> SelectedTopics(const MetadataImage& image, const v1::Li
 // source. The metadata of the source must be fresh.
 Future<absl::StatusOr<TopicOmissions>> SyncTopics(const LinkEnds& ends);
 
+// Returns an error unless the source has the originals of these topics. A link must not take a
+// topic over from a copy, which may lag behind, and may even be fed by that topic.
+Future<absl::Status> CheckAreOriginals(SourceCluster& source, std::vector<std::string> names);
+
 }  // namespace conclave::link
 
 #endif  // CONCLAVE_BROKER_LINK_SYNC_TOPIC_SYNC_H_

@@ -81,6 +81,12 @@ Future<absl::StatusOr<v1::CreateLinkResponse>> LinkRequests::Create(v1::CreateLi
                        "\" copies it. Delete that link, or use --exclude-topics"));
     link.add_topics_to_take_over(existing->id.ToBytes());
   }
+  if (request.takes_over()) {
+    const auto& names = response.existing_topics();
+    const absl::Status checked =
+        co_await link::CheckAreOriginals(*source, {names.begin(), names.end()});
+    if (!checked.ok()) co_return MakeError(v1::INVALID_CONFIG, std::string(checked.message()));
+  }
   if (request.validate_only()) co_return response;
   CO_RETURN_IF_ERROR(co_await StoreLogin(link, request.source().login()));
   CO_RETURN_IF_ERROR((co_await caller_.Update(update)).status());

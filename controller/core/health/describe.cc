@@ -65,6 +65,8 @@ void FillTopic(const MetadataImage& image, const Topic& topic, const ReplicaRepo
                v1::TopicDescription& out) {
   out.set_name(topic.name);
   out.set_topic_id(topic.id.ToBytes());
+  if (const v1::LinkRecord* link = image.links().Find(image.links().CopyingLinkOf(topic.id)))
+    out.set_source_cluster_id(link->source_cluster_id());
   for (size_t i = 0; i < topic.partitions.size(); ++i) {
     const PartitionIndex index(static_cast<int32_t>(i));
     v1::PartitionDescription& partition = *out.add_partitions();

@@ -63,9 +63,11 @@ absl::StatusOr<bool> ConfirmTakeOver(const LinkContext& context, v1::CreateLinkR
   request.set_validate_only(true);
   ASSIGN_OR_RETURN(const auto plan, context.session.Call(&client::LinkAdmin::Create, request));
   return plan.existing_topics().empty() ||
-         context.Confirm(ListText("These topics become copies, and refuse producers. The brokers "
-                                  "set the records aside that the source lacks:",
-                                  plan.existing_topics()));
+         context.Confirm(
+             ListText("These topics become copies, and refuse producers. The brokers "
+                      "set the newer records aside that the source lacks, and delete those before "
+                      "its log start. The topics get the retention and the ACLs of the source:",
+                      plan.existing_topics()));
 }
 
 std::string CreationText(const LinkOptions& options, const v1::CreateLinkResponse& response) {
