@@ -37,6 +37,14 @@ class SignOnTest(BrowserTest):
         self.page.click("Log out ada")
         self.page.expect("Log in to Conclave")
 
+    def test_failed_sign_ons_are_limited_for_each_address(self):
+        api = Api(self.console.url)
+
+        def fail(address):
+            return str(api.call("FinishSignOn", {"state": "forged", "code": "forged"}, {"X-Forwarded-For": address}))
+        wait_until(lambda: "too many logins" in fail("192.0.2.1"), "the address has reached its limit")
+        self.assertIn("did not begin in this tab", fail("192.0.2.2"))
+
     def test_the_controller_logs_the_present_address_of_the_browser(self):
         self.cluster.must("user", "add", "ada", stdin="correct horse")
         api = Api(self.console.url)

@@ -133,9 +133,9 @@ class QueuesTest(unittest.TestCase):
         self.expect(accepted=1, dead_letters=1)
         self.must("topic", "alter", self.name, "--set", "max.message.bytes=1")
         self.must("topic", "create", self.name + "-barrier", "--partitions", 2)
-        self.assert_fails(self.cluster.cli("group", "redrive", self.name), "--skip-invalid")
-        self.must("group", "redrive", self.name, "--skip-invalid")
-        self.must("group", "redrive", self.name)
+        self.assert_fails(self.cluster.cli(*self.redrive()), "--skip-invalid")
+        self.must(*self.redrive(), "--skip-invalid")
+        self.must(*self.redrive())
 
     def test_a_quota_delays_deliveries_but_no_acknowledgement(self):
         config = self.cluster.add_user("slow")
@@ -161,9 +161,27 @@ class QueuesTest(unittest.TestCase):
         self.assertEqual(process.wait(TIMEOUT_S), 0)
         self.expect(accepted=1, waiting=1)
 
+    def redrive(self):
+        return "group", "redrive", self.name, "--to", self.name
+
+    def test_redrive_writes_only_to_the_topics_that_the_operator_names(self):
+        self.create("a")
+        other = self.name + "-other"
+        self.must("topic", "create", other, "--partitions", 1)
+        self.must("produce", other, stdin="old\n")
+        self.consume("--count", 1)
+        self.must("consume", other, "--share-group", self.name, "--count", 1, "--exec", "exit 65")
+        wait_until(lambda: self.values(self.dead), "the dead letter is written")
+        unnamed = "group", "redrive", self.name
+        self.assertEqual(self.cluster.json(*unnamed, "--dry-run")["sent"], {other: 1})
+        self.assert_fails(self.cluster.cli(*unnamed), "with --to")
+        self.assert_fails(self.cluster.cli(*unnamed, "--to", "typo", "--skip-invalid"), "check --to")
+        self.assert_fails(self.cluster.cli(*self.redrive()), "name no partition")
+        self.assertEqual(self.values(other), ["old"])
+
     def test_redrive(self):
         def redrive(*options):
-            return self.cluster.json("group", "redrive", self.name, *options)["sent"].get(self.name, 0)
+            return self.cluster.json(*self.redrive(), *options)["sent"].get(self.name, 0)
 
         def letter(value, **headers):
             headers = {"group": self.name, "topic": self.name, "partition": "0", "offset": "0", **headers}
@@ -175,9 +193,9 @@ class QueuesTest(unittest.TestCase):
         self.assertEqual([redrive("--dry-run"), redrive(), redrive()], [2, 2, 0])
         self.produce(self.dead, [letter(None), letter("a"), letter("x", group="other"), letter("forged"),
                                  letter("a", topic=self.dead)])
-        self.assert_fails(self.cluster.cli("group", "redrive", self.name), "differs from the original")
+        self.assert_fails(self.cluster.cli(*self.redrive()), "differs from the original")
         self.assertEqual(self.values(self.name), list("ababa"))
-        self.assert_fails(self.cluster.cli("group", "redrive", self.name, "--trust-copies"), "name no partition")
+        self.assert_fails(self.cluster.cli(*self.redrive(), "--trust-copies"), "name no partition")
         self.assertEqual([redrive("--skip-invalid"), redrive()], [0, 0])
         self.assertEqual(self.values(self.name), [*"ababa", "forged"])
 

@@ -4,6 +4,7 @@
 
 #include "common/base/error/status_macros.h"
 #include "common/base/fs/posix_file_system.h"
+#include "common/base/fs/private_files.h"
 #include "common/network/bucket/bucket.h"
 #include "common/network/bucket/bucket_error.h"
 #include "common/network/bucket/directory_bucket.h"
@@ -51,6 +52,7 @@ BucketOpener RealBucketOpener(const BucketConfig& config) {
       PosixFileSystem fs;
       RETURN_IF_ERROR(bucket::DirectoryBucket::Create(fs, url.directory));
     }
+    if (!url.s3) CloseToOthers(url.directory);
     return bucket::BucketConnection::Open(url, access);
   };
 }

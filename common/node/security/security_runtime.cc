@@ -2,7 +2,6 @@
 
 #include <glog/logging.h>
 
-#include <filesystem>
 #include <system_error>
 #include <utility>
 
@@ -10,6 +9,7 @@
 #include "common/base/bytes/utf8.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/base/fs/private_files.h"
 #include "common/network/http_client/curl_client.h"
 #include "common/node/security/file_key_source.h"
 #include "common/node/security/issuer_key_source.h"
@@ -58,15 +58,6 @@ std::unique_ptr<KeySource> NewKeySource(const OidcConfig& config, const std::str
                                            std::make_unique<CurlClient>(config.ca_file), clock);
 }
 
-// Removes the access of other users, because the directory has records and the hashes of passwords.
-void CloseToOthers(const std::string& directory) {
-  std::error_code error;
-  std::filesystem::permissions(directory, std::filesystem::perms::others_all,
-                               std::filesystem::perm_options::remove, error);
-  LOG_IF(WARNING, error) << "other users of this machine may be able to read " << directory
-                         << ", because its permissions cannot be changed: " << error.message();
-}
-
 }  // namespace
 
 std::span<const Metric* const> SecurityMetrics() { return kSecurityMetrics; }
@@ -91,8 +82,10 @@ absl::StatusOr<std::unique_ptr<SecurityRuntime>> SecurityRuntime::Start(
     const Clock& clock) {
   std::unique_ptr<SecurityRuntime> runtime(
       new SecurityRuntime(config, node, data_dirs.at(0), clock));
-  for (const std::string& data_dir : data_dirs) {
-    if (!config.tls_dir.empty()) CloseToOthers(data_dir);
+  if (!config.tls_dir.empty()) {
+    // This also protects a bucket in a directory whose mode the node cannot change.
+    CloseNewFilesToOthers();
+    for (const std::string& data_dir : data_dirs) CloseToOthers(data_dir);
   }
   if (runtime->audit_file_) {
     RETURN_IF_ERROR(runtime->audit_file_->Open());

@@ -36,8 +36,19 @@ Redrive::Redrive(const Options& options, AdminSession& admin, Duration timeout,
 
 absl::Status Redrive::Run() {
   ASSIGN_OR_RETURN(const auto progress, admin_.DescribeShareOffsets(options_.group));
-  for (const auto& each : progress.partitions())
-    destinations_.insert({each.topic(), PartitionIndex(each.partition())});
+  std::set<std::string> unread(options_.destinations.begin(), options_.destinations.end());
+  const bool previews_all = options_.dry_run && unread.empty();
+  for (const auto& each : progress.partitions()) {
+    unread.erase(each.topic());
+    if (previews_all || std::ranges::count(options_.destinations, each.topic()) > 0)
+      destinations_.insert({each.topic(), PartitionIndex(each.partition())});
+  }
+  // After a typing error, --skip-invalid would pass over all letters.
+  if (!unread.empty()) {
+    return MakeError(v1::INVALID_REQUEST,
+                     absl::StrCat("the group does not read topic \"", *unread.begin(),
+                                  "\", or you may not describe that topic; check --to"));
+  }
   ASSIGN_OR_RETURN(const Ranges ranges, FindUnsentRanges());
   for (const auto& [partition, range] : ranges) {
     // A missing permission for the progress must show before anything is sent.
@@ -119,9 +130,8 @@ absl::StatusOr<client::ProducerRecord> Redrive::RecordOf(const DeadLetter& lette
                                                          const Originals& originals) const {
   const auto origin = letter.origin();
   if (!origin || !originals.contains(*origin))
-    return MakeError(
-        v1::INVALID_RECORD,
-        "its headers name no partition that the group reads and that you may describe");
+    return MakeError(v1::INVALID_RECORD,
+                     "its headers name no partition that the group reads in the topics of --to");
   return letter.RecordToSend(originals.at(*origin), options_.trusts_copies);
 }
 

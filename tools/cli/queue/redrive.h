@@ -26,6 +26,9 @@ class Redrive {
     std::string group;
     // The topic with the dead letters.
     std::string topic;
+    // The topics to which letters may go. The operator must name them, because each worker can make
+    // its group read any topic that it may read. If there are none, only a dry run is possible.
+    std::vector<std::string> destinations;
     // The consumer group whose committed offsets say how far earlier runs have got.
     std::string progress_group;
     bool dry_run = false;
@@ -67,7 +70,7 @@ class Redrive {
   RangeReader letters_;
   RangeReader originals_;
   DataSession writer_;
-  // The partitions that the share group reads. No letter goes anywhere else.
+  // The partitions of the named topics that the share group reads. No letter goes anywhere else.
   std::set<client::TopicPartition> destinations_;
   // The origins of recent letters, each with a hash of the value.
   std::set<std::pair<DeadLetter::Origin, size_t>> recent_;

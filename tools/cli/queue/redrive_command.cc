@@ -16,6 +16,11 @@ namespace conclave::tools {
 namespace {
 
 absl::Status CompleteRedriveOptions(AdminSession& session, Redrive::Options& options) {
+  if (options.destinations.empty() && !options.dry_run) {
+    return MakeError(v1::INVALID_REQUEST,
+                     "name the topics of the queue with --to, because a worker can forge dead "
+                     "letters for other topics. --dry-run shows which topics the letters name");
+  }
   if (options.progress_group.empty()) options.progress_group = options.group + ".redrive";
   if (!options.topic.empty()) return absl::OkStatus();
   v1::DescribeGroupConfigsRequest request;
@@ -85,6 +90,12 @@ void AddRedriveCommand(Command& group, const Globals& globals, Run& run) {
       ->Required()
       ->Check(GroupName())
       ->Suggest(Suggestion::kGroups);
+  command
+      ->AddOption(
+          "--to", options->destinations,
+          "Topic to which records may be sent back (repeatable; required without --dry-run)")
+      ->Check(Utf8Text())
+      ->Suggest(Suggestion::kTopics);
   command->AddFlag("--dry-run", options->dry_run,
                    "Check and count the dead letters without changing anything");
   command

@@ -270,10 +270,14 @@ HttpResponse ConsoleServer::FinishSignOn(const HttpRequest& request) {
     // colon.
     return sessions_.Add("oidc:" + user.id, std::move(cluster), user.display_name);
   };
-  const auto session = log_in();
+  // The user is not known yet, so all sign-ons of one address share a limit.
+  const std::string host = AddressOf(request);
+  const absl::Status allowed = sign_on_limit_.BeginAttempt(host, "", clock_.Now());
+  const auto session = allowed.ok() ? log_in() : allowed;
+  if (session.ok()) sign_on_limit_.Forgive(host, "", clock_.Now());
   if (session.ok()) return NewSessionResponse(request, **session);
   metrics_.CountFailedLogin();
-  LOG_EVERY_T(WARNING, 5) << "a single sign-on from " << AddressOf(request) << " has failed: "
+  LOG_EVERY_T(WARNING, 5) << "a single sign-on from " << host << " has failed: "
                           << Printable(std::string(session.status().message().substr(0, 300)));
   return ErrorResponse(session.status());
 }

@@ -83,6 +83,7 @@ class ConsoleServer {
   const SystemClock clock_{};
   SessionTable sessions_{clock_};
   LoginLimit login_limit_;
+  LoginLimit sign_on_limit_;
   ConsoleMetrics metrics_;
   // It is nullptr if the console has no single sign-on.
   std::unique_ptr<SingleSignOn> sign_on_;

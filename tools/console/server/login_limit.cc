@@ -22,7 +22,7 @@ absl::Status LoginLimit::BeginAttempt(const std::string& host, const std::string
     return absl::OkStatus();
   Forgive(host, user, now);
   return MakeError(v1::OVERLOADED,
-                   "too many logins of this user from your address have failed; wait five seconds");
+                   "too many logins from your address have failed; wait five seconds");
 }
 
 void LoginLimit::Forgive(const std::string& host, const std::string& user, MonotonicTime now) {
