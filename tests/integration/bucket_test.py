@@ -251,6 +251,30 @@ class BucketTest(unittest.TestCase):
         cluster.must("bucket", "flush")
         self.assertEqual(self.read(self.start(restore=("--restore", "--yes")), "t"), ["open", "later"])
 
+    def test_other_accounts_cannot_read_the_bucket(self):
+        def open_to_others(pattern):
+            return [path for path in glob.glob(f"{self.directory}/{pattern}") if os.stat(path).st_mode & 0o7]
+        self.addCleanup(os.umask, os.umask(0o022))
+        cluster = self.start()
+        self.create(cluster, "t")
+        self.produce(cluster, "t", 0, 50)
+        cluster.must("bucket", "flush")
+        cluster.kill("broker-1")
+        self.assertEqual(open_to_others("*") + open_to_others("*/*"), [])
+        for folder in ("metadata", "topics"):
+            os.chmod(f"{self.directory}/{folder}", 0o755)
+        cluster.restart("broker-1")
+        wait_until(lambda: not open_to_others("*"), "the folders of an earlier version are closed")
+
+    def test_dropping_a_backup_needs_the_flag(self):
+        cluster = self.start()
+        self.create(cluster, "t", ("cleanup.policy=compact", "retention.ms=-1"))
+        cluster.must("produce", "t", "--key-separator", "=", stdin="a=b\n")
+        cluster.must("bucket", "flush")
+        change = "topic", "alter", "t", "--set", "cleanup.policy=delete"
+        self.assertIn("delete the backup", cluster.cli(*change).stderr)
+        cluster.must(*change, "--allow-deletion")
+
     def test_a_rehearsal_changes_nothing(self):
         self.fill_for_restore().close()
         before = files_of(self.directory)

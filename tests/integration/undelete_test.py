@@ -82,6 +82,11 @@ class UndeleteTest(unittest.TestCase):
             return self.ask("topic", "delete", "later")["topics"][0]["undeletable_for_ms"] > 0
         wait_until(is_kept, "the disk needs no room any more")
 
+    def test_a_reserve_that_would_purge_needs_the_flag(self):
+        self.create("reserved", ["a"])
+        self.cluster.must("topic", "delete", "reserved")
+        self.assertIn("--allow-deletion", self.cluster.cli("config", "set", "log.dir.free.bytes.min=1000TiB").stderr)
+
     def test_a_protected_topic_stays(self):
         self.create("precious", ["a"], "--config", "deletion.protection=true")
         refused = self.run_command("topic", "delete", "precious", "--purge")

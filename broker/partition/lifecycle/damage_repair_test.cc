@@ -159,5 +159,17 @@ TEST_F(DamageRepairTest, FindsADirectoryThatIsMissing) {
   EXPECT_EQ(world_.partitions.FindDamagedLog(PartitionWorld::Id(0)), nullptr);
 }
 
+TEST_F(DamageRepairTest, KeepsTheLogsOfAPartitionThatTheMetadataHasLost) {
+  OpenDamagedLog();
+  Repair(State(2, {2}));
+  image_ = MetadataImage();
+  Apply(BatchOf().Cluster(ClusterId::FromRandom(7, 7)));
+  repair_.DeleteReplacedLogs();
+  world_.RunFor(Duration::Seconds(1));
+  EXPECT_EQ(world_.directory->ListQuarantine(DataDirectory::Quarantine::kDamaged)->size(), 1u);
+  EXPECT_EQ(remover_.FateOfDeleted(PartitionWorld::Id(0), /*is_due=*/true),
+            LogRemover::Fate::kKeep);
+}
+
 }  // namespace
 }  // namespace conclave::broker

@@ -22,6 +22,17 @@ const char* LabelOf(bucket::BucketRequest::Kind kind) {
   return kind == kDelete ? "delete" : "put";
 }
 
+// Earlier versions have created the folders with the usual mode. The directory itself stays as it
+// is, because it may have other users.
+void CloseBucketToOthers(const std::string& directory) {
+  CloseNewFilesToOthers();
+  PosixFileSystem fs;
+  for (const char* folder : {"metadata", "topics"}) {
+    const std::string path = JoinPath(directory, folder);
+    if (fs.Exists(path).value_or(true)) CloseToOthers(path);
+  }
+}
+
 // Returns nullptr for the answers that a working cluster expects.
 const char* LabelOf(bucket::Failure failure) {
   switch (failure) {
@@ -48,11 +59,11 @@ BucketOpener RealBucketOpener(const BucketConfig& config) {
   return [access = bucket::BucketConnection::Access{config.credentials_file, config.ca_file}](
              const bucket::BucketUrl& url,
              bool is_new) -> absl::StatusOr<std::unique_ptr<bucket::BucketConnection>> {
+    if (!url.s3) CloseBucketToOthers(url.directory);
     if (is_new && !url.s3) {
       PosixFileSystem fs;
       RETURN_IF_ERROR(bucket::DirectoryBucket::Create(fs, url.directory));
     }
-    if (!url.s3) CloseToOthers(url.directory);
     return bucket::BucketConnection::Open(url, access);
   };
 }

@@ -84,7 +84,9 @@ Future<TierChanges::Result> TierChanges::Replace(Offset start, Offset end, bool 
                       }));
   if (generation != pointer_.generation()) co_return generation;
   for (Offset from = start; from < end;) {
-    CO_ASSIGN_OR_RETURN(Object object, co_await ReadObject(from, end));
+    // The last object takes all that is stable now, or compaction could stay ahead for ever.
+    CO_ASSIGN_OR_RETURN(replica, leader_.Get());
+    CO_ASSIGN_OR_RETURN(Object object, co_await ReadObject(from, replica->last_stable_offset()));
     // A value may have been read before compaction removed it, and its tombstone afterwards.
     CO_ASSIGN_OR_RETURN(replica, leader_.Get());
     if (replica->tombstones_removed_below() > std::max(removed_below, from))
@@ -92,7 +94,6 @@ Future<TierChanges::Result> TierChanges::Replace(Offset start, Offset end, bool 
     // Compaction may have removed values because of records after `end`. Without those, the new
     // backup would lack keys that the old one has.
     end = std::max(end, compacted_end_);
-    if (end > replica->last_stable_offset()) co_return LogHasChanged();
     from = object.end;
     const Result added =
         co_await Change([upload = std::move(object.upload)](tier::TierWriter& writer) mutable {

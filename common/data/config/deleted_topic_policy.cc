@@ -35,7 +35,7 @@ std::vector<SettingDefinition> DeletedTopicPolicy::Definitions() {
                                 static_cast<int64_t>(defaults.free_bytes_min), 0, INT64_MAX,
                                 "If a disk has less free space than this, or less than four times "
                                 "log.dir.free.bytes.min, the cluster purges the deleted topics "
-                                "that have replicas on it.")),
+                                "that have replicas on it, and no records in the bucket.")),
       Live(kScope,
            IntegerSetting(kKeptPartitionsKey, static_cast<int64_t>(defaults.kept_partitions), 0,
                           200'000,

@@ -72,10 +72,9 @@ std::vector<SettingDefinition> TierSettings() {
               "have at least this size. -1: no limit. -2: the same as retention.bytes."),
       Switch("remote.log.copy.disable",
              "Whether a tiered topic stops its uploads. Uploaded records stay readable."),
-      Switch(
-          kRemoteDeleteOnDisable,
-          "Whether a topic with remote.storage.enable=false deletes the records that the leader's "
-          "disk no longer has, instead of reading them from the bucket."),
+      Switch(kRemoteDeleteOnDisable,
+             "Whether a topic with remote.storage.enable=false leaves the bucket, instead of "
+             "draining. The change deletes the records that no disk has at that moment."),
   };
 }
 

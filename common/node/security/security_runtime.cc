@@ -82,10 +82,8 @@ absl::StatusOr<std::unique_ptr<SecurityRuntime>> SecurityRuntime::Start(
     const Clock& clock) {
   std::unique_ptr<SecurityRuntime> runtime(
       new SecurityRuntime(config, node, data_dirs.at(0), clock));
-  if (!config.tls_dir.empty()) {
-    // This also protects a bucket in a directory whose mode the node cannot change.
-    CloseNewFilesToOthers();
-    for (const std::string& data_dir : data_dirs) CloseToOthers(data_dir);
+  for (const std::string& data_dir : data_dirs) {
+    if (!config.tls_dir.empty()) CloseToOthers(data_dir);
   }
   if (runtime->audit_file_) {
     RETURN_IF_ERROR(runtime->audit_file_->Open());

@@ -12,11 +12,13 @@
 #include "common/network/bucket/bucket.h"
 #include "common/network/bucket/bucket_error.h"
 #include "common/network/rpc/admin_methods.h"
+#include "common/network/rpc/produce_methods.h"
 #include "conclave/v1/admin.pb.h"
 #include "conclave/v1/bucket.pb.h"
 #include "conclave/v1/health.pb.h"
 #include "conclave/v1/metadata_records.pb.h"
 #include "conclave/v1/produce.pb.h"
+#include "conclave/v1/tier_records.pb.h"
 #include "gtest/gtest.h"
 #include "tests/simulation/cluster/consumer_workload.h"
 #include "tests/simulation/cluster/recorder.h"
@@ -37,6 +39,7 @@ class BucketScenario : public Scenario {
   static ControlPlane::Options Options() {
     ControlPlane::Options options = OptionsOf(/*brokers=*/3, /*has_journal=*/true);
     options.retention_check_interval = Duration::Seconds(1);
+    options.compaction.check_interval = Duration::Milliseconds(100);
     options.max_shards = 2;
     options.free_bytes_min = kReservedBytes;
     return options;
@@ -94,6 +97,58 @@ class BucketScenario : public Scenario {
     EXPECT_EQ(consumer.skips(), 0u);
     EXPECT_GE(consumer.polled(), acknowledged_.size());
     cluster_.executor().Stop();
+  }
+
+  v1::TierPointer PointerOf(const std::string& topic) {
+    return plane().ImageOf(plane().Active()).bucket().PointerOf(cluster_.IdOf(topic, 0));
+  }
+
+  // Sends records that both the disks and the bucket then have.
+  void UploadAndKeep() {
+    ASSERT_EQ(cluster_.Alter("t", {{"local.retention.bytes", "-1"}}), "");
+    for (int i = 0; i < 5; ++i) SendSome();
+    ASSERT_TRUE(cluster_.RunUntil(kTimeout, [this] { return PointerOf("t").end() == sent_; }));
+  }
+
+  void SwitchOff() {
+    ASSERT_EQ(cluster_.Alter("t", {{"remote.storage.enable", "false"},
+                                   {"remote.log.delete.on.disable", "true"},
+                                   {"local.retention.bytes", "0"}}),
+              "");
+    cluster_.RunFor(Duration::Seconds(15));
+  }
+
+  void ReplaceDisks(const std::vector<int>& nodes) {
+    for (const int node : nodes) {
+      plane().Crash(node);
+      plane().ReplaceDisk(node, 0);
+      plane().Start(node);
+      cluster_.RunFor(Duration::Seconds(10));
+      ASSERT_TRUE(cluster_.RunUntil(kTimeout * 2, [this] { return cluster_.IsWhole("t"); }))
+          << cluster_.violation() << cluster_.WhyNotWhole("t");
+    }
+  }
+
+  // Writes to the topic "table".
+  void Put(const std::string& key, size_t bytes) {
+    v1::ProduceRequest request;
+    request.set_acks(v1::ACKS_ALL);
+    request.set_timeout_ms(10'000);
+    request.add_partitions()->set_topic("table");
+    request.mutable_partitions(0)->set_partition(0);
+    v1::Record& record = *request.mutable_partitions(0)->add_records();
+    record.set_key(key);
+    record.set_value(std::string(bytes, 'x'));
+    const auto response = Ask(cluster_.LeaderOf("table", 0), produce_methods::kProduce, request);
+    ASSERT_EQ(response.status(), absl::OkStatus());
+    ASSERT_EQ(response->partitions(0).error().code(), v1::NONE);
+  }
+
+  std::string ContentsOf(const v1::TierRange& range) {
+    for (const auto& [key, bytes] : plane().bucket().objects()) {
+      if (key.ends_with(range.object())) return bytes;
+    }
+    return "";
   }
 
   int sent_ = 0;
@@ -175,14 +230,7 @@ TEST_P(BucketScenario, AReplacedDiskStartsAtTheEndOfTheTierAndCanLead) {
   ASSERT_TRUE(cluster_.RunUntil(kTimeout, [this] { return IsOnlyInBucket(); }))
       << cluster_.violation();
   StopStore();
-  for (int node = kFirstBroker; node < plane().nodes(); ++node) {
-    plane().Crash(node);
-    plane().ReplaceDisk(node, 0);
-    plane().Start(node);
-    cluster_.RunFor(Duration::Seconds(10));
-    ASSERT_TRUE(cluster_.RunUntil(kTimeout * 2, [this] { return cluster_.IsWhole("t"); }))
-        << cluster_.violation() << cluster_.WhyNotWhole("t");
-  }
+  ReplaceDisks(Others(-1));
   plane().bucket().SetFilter(nullptr);
   SendSome();
   ExpectConsumerReadsEverything();
@@ -238,6 +286,73 @@ TEST_P(BucketScenario, ARecoveryFromOldMetadataFindsTheRecordsThatAreOnlyInTheBu
   ASSERT_EQ(cluster_.Alter("t", {{"remote.storage.enable", "true"}}), "");
   ExpectConsumerReadsEverything();
   EXPECT_EQ(acknowledged_.size(), 13u);
+}
+
+TEST_P(BucketScenario, ATopicThatIsSwitchedOffBecomesAnOrdinaryOne) {
+  UploadAndKeep();
+  SwitchOff();
+  EXPECT_EQ(PointerOf("t").end(), 0);
+  ReplaceDisks(Others(-1));
+  ExpectWholeAndNothingLost();
+}
+
+TEST_P(BucketScenario, SwitchingOffKeepsInTheBucketWhatOnlySomeDisksHave) {
+  UploadAndKeep();
+  ReplaceDisks({kFirstBroker, kFirstBroker + 1});
+  SwitchOff();
+  ReplaceDisks({kFirstBroker + 2});
+  ExpectWholeAndNothingLost();
+}
+
+TEST_P(BucketScenario, SwitchingOffDeletesWhatNoDiskHas) {
+  // The invariants allow deletions only in topics with this setting.
+  ASSERT_EQ(cluster_.Alter("t", {{"retention.bytes", "1000000"}}), "");
+  SendSome();
+  ASSERT_TRUE(cluster_.RunUntil(kTimeout, [this] { return IsOnlyInBucket(); }));
+  acknowledged_.clear();
+  UploadAndKeep();
+  SwitchOff();
+  EXPECT_EQ(PointerOf("t").log_start(), 3);
+  EXPECT_EQ(PointerOf("t").end(), 3);
+  ExpectWholeAndNothingLost();
+}
+
+TEST_P(BucketScenario, AShortDiskGivesUpTheSegmentsOfADeletedTopicButNotItsTier) {
+  UploadAndKeep();
+  for (const int broker : Others(-1))
+    plane().DiskOf(broker).SetCapacity(plane().DiskOf(broker).used_bytes() + 12 * kReservedBytes);
+  cluster_.RunFor(Duration::Seconds(5));
+  ASSERT_EQ(cluster_.DeleteTopic("t"), "");
+  cluster_.RunFor(Duration::Seconds(20));
+  v1::UndeleteTopicRequest undelete;
+  undelete.set_name("t");
+  ASSERT_EQ(cluster_.UndeleteTopic(undelete), "");
+  ExpectConsumerReadsEverything();
+}
+
+TEST_P(BucketScenario, ANewBackupHasTheKeysThatChangeWhileItIsWritten) {
+  StopStore();
+  ASSERT_EQ(cluster_.CreateTopic("table", 1, 1,
+                                 {{"cleanup.policy", "compact"},
+                                  {"segment.bytes", "1024"},
+                                  {"min.cleanable.dirty.ratio", "0"}}),
+            "");
+  Put("quiet", 10);
+  Put("busy key", 600);
+  plane().bucket().SetFaults({.longest_delay = Duration::Seconds(3)});
+  plane().bucket().SetFilter(nullptr);
+  for (int i = 0; !PointerOf("table").is_backup(); ++i) {
+    ASSERT_LT(i, 500) << "the backup does not end";
+    Put("busy key", 600);
+    cluster_.RunFor(Duration::Milliseconds(200));
+  }
+  constexpr size_t kChecksumBytes = 4;
+  const std::string sealed = ContentsOf(PointerOf("table").root());
+  v1::TierRoot root;
+  ASSERT_TRUE(root.ParseFromString(sealed.substr(0, sealed.size() - kChecksumBytes)));
+  std::string records;
+  for (const v1::TierExtent& extent : root.extents()) records += ContentsOf(extent.contents());
+  EXPECT_NE(records.find("busy key"), std::string::npos);
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, BucketScenario, testing::Range(1, 5));
