@@ -270,6 +270,7 @@ class RecoveryTest(QuorumTestCase):
         self.first.start()
         self.cluster.must("topic", "create", "later", "--partitions", 1, "--replicas", 3)
         self.cluster.must("topic", "alter", "t", "--set", "retention.ms=-1")
+        self.cluster.must("config", "set", "--group", "jobs", "errors.deadletterqueue.topic.name=dead")
         self.produce("later", [1])
         self.wait_until_stored(self.cluster.brokers)
         self.first.kill()
@@ -312,6 +313,10 @@ class RecoveryTest(QuorumTestCase):
         self.assert_refused(accept(one, quorum), f"conclave {correction}\n")
         self.assertEqual(files_of(one.dir), before)
         self.assertEqual(accept(one, quorum, "--allow-deletion").returncode, 0)
+        must("--bootstrap", self.first.address, *correction.split())
+        correction = ("config set --group=jobs errors.deadletterqueue.topic.name=dead "
+                      "errors.deadletterqueue.copy.record.enable=true")
+        self.assert_refused(accept(others[0], quorum), f"conclave {correction}\n")
         must("--bootstrap", self.first.address, *correction.split())
         for broker in others:
             accepted = accept(broker, quorum)

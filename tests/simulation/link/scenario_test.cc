@@ -98,6 +98,15 @@ class LinkScenario : public testing::TestWithParam<int> {
   StoppingWorker worker_at_copy_{copy_};
 };
 
+TEST_P(LinkScenario, TheSourceCannotTakeItsTopicOverFromTheCopy) {
+  BeginCopy();
+  auto request = ForLink<v1::CreateLinkRequest>();
+  *request.mutable_source() = sites_.to_east().Address();
+  request.set_takes_over(true);
+  EXPECT_THAT(source_.Ask(link_methods::kCreateLink, request).status().ToString(),
+              testing::HasSubstr("only a read-only copy"));
+}
+
 TEST_P(LinkScenario, BeginsAtTheLogStartOfTheSourceAndFollowsIt) {
   CreateTopic();
   WriteFor(8);

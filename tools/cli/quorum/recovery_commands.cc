@@ -13,10 +13,13 @@
 #include "common/base/fs/posix_file_system.h"
 #include "common/base/random/entropy.h"
 #include "common/base/random/random.h"
+#include "common/data/config/group_config.h"
+#include "common/data/config/retention_changes.h"
 #include "common/data/identity/identity.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/base/confirmation.h"
+#include "tools/cli/base/shell_word.h"
 #include "tools/cli/base/time_parser.h"
 #include "tools/cli/quorum/commands.h"
 #include "tools/cli/session/admin_session.h"
@@ -131,6 +134,28 @@ absl::StatusOr<v1::DescribeTopicsResponse> TopicsOf(AdminSession& session, Clust
   return topics;
 }
 
+// Returns a command for each group that would lose dead letters with the controllers' settings.
+absl::StatusOr<std::string> CommandsToKeepDeadLetters(AdminSession& session,
+                                                      const MetadataImage& stored) {
+  std::string commands;
+  for (const auto& [group, known] : stored.group_configs()) {
+    const ShareGroupConfig config = ResolveShareGroupConfig(known);
+    if (config.dead_letter_topic.empty()) continue;
+    v1::DescribeGroupConfigsRequest request;
+    request.set_group(group);
+    ASSIGN_OR_RETURN(const auto described,
+                     session.Call(&client::AdminClient::DescribeGroupConfigs, request));
+    ConfigMap next;
+    for (const v1::ConfigEntry& entry : described.configs()) next[entry.key()] = entry.value();
+    if (DescribeAddedDeletionOfGroup(known, next).empty()) continue;
+    absl::StrAppend(&commands, "  conclave config set --group=", ShellWord(group), " ",
+                    kDeadLetterTopic, "=", config.dead_letter_topic,
+                    " errors.deadletterqueue.copy.record.enable=",
+                    config.copies_dead_records ? "true" : "false", "\n");
+  }
+  return commands;
+}
+
 // Returns an error unless the settings of `topics` keep all records that the broker's settings
 // keep.
 absl::Status CheckSettings(AdminSession& session, const StoredMetadata& stored,
@@ -149,6 +174,8 @@ absl::Status CheckSettings(AdminSession& session, const StoredMetadata& stored,
   }
   // The restored defaults may be enough for all topics.
   if (commands.empty()) commands = CommandsToKeepRecords(*stored.image, topics);
+  ASSIGN_OR_RETURN(const std::string for_groups, CommandsToKeepDeadLetters(session, *stored.image));
+  commands += for_groups;
   if (commands.empty()) return absl::OkStatus();
   return MakeError(
       v1::INVALID_REQUEST,
