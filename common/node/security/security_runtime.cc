@@ -2,7 +2,6 @@
 
 #include <glog/logging.h>
 
-#include <filesystem>
 #include <system_error>
 #include <utility>
 
@@ -10,6 +9,7 @@
 #include "common/base/bytes/utf8.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/base/fs/private_files.h"
 #include "common/network/http_client/curl_client.h"
 #include "common/node/security/file_key_source.h"
 #include "common/node/security/issuer_key_source.h"
@@ -56,15 +56,6 @@ std::unique_ptr<KeySource> NewKeySource(const OidcConfig& config, const std::str
   if (!config.keys_file.empty()) return std::make_unique<FileKeySource>(config);
   return std::make_unique<IssuerKeySource>(config, data_dir,
                                            std::make_unique<CurlClient>(config.ca_file), clock);
-}
-
-// Removes the access of other users, because the directory has records and the hashes of passwords.
-void CloseToOthers(const std::string& directory) {
-  std::error_code error;
-  std::filesystem::permissions(directory, std::filesystem::perms::others_all,
-                               std::filesystem::perm_options::remove, error);
-  LOG_IF(WARNING, error) << "other users of this machine may be able to read " << directory
-                         << ", because its permissions cannot be changed: " << error.message();
 }
 
 }  // namespace
