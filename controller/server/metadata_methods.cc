@@ -151,9 +151,12 @@ void AddSettingMethods(MethodRegistrar& methods, ControllerCore& core) {
   });
   methods.AddChange(admin_methods::kAlterGroupConfigs, [&core](const auto& request, Now now,
                                                                Permissions& client) {
-    return AlterGroupConfigs(core.speculative(), request, now, [&client](const std::string& topic) {
-      return client.Check(v1::ACL_OPERATION_WRITE, v1::RESOURCE_TYPE_TOPIC, topic);
-    });
+    return AlterGroupConfigs(
+        core.speculative(), request, now,
+        [&client](const std::string& topic) {
+          return client.Check(v1::ACL_OPERATION_WRITE, v1::RESOURCE_TYPE_TOPIC, topic);
+        },
+        client.Allows(v1::ACL_OPERATION_ALTER_CONFIGS, v1::RESOURCE_TYPE_CLUSTER, ""));
   });
   methods.AddRead(admin_methods::kDescribeGroupConfigs, [&core](const auto& request) {
     return DescribeGroupConfigs(core.committed(), request);

@@ -31,7 +31,7 @@ absl::Status CheckDeadLetterTopic(const ConfigMap& before, const ConfigMap& afte
 
 absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterGroupConfigs(
     const MetadataImage& image, const v1::AlterConfigsRequest& request, Now now,
-    const CheckWrite& check_write) {
+    const CheckWrite& check_write, bool is_operator) {
   const std::string& group = request.name();
   if (group.empty() || group.size() > kMaxNameBytesWithSettings) {
     return MakeError(v1::INVALID_GROUP_ID,
@@ -47,11 +47,13 @@ absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterGroupConfigs(
       !deletion.empty() && !request.allow_deletion()) {
     return DeletionNotAllowed(absl::StrCat("records that fail in group ", group, ". ", deletion));
   }
-  if (before.empty() && !after.empty() && image.group_configs().size() >= kMaxGroupsWithSettings) {
-    return MakeError(v1::POLICY_VIOLATION,
-                     absl::StrCat(kMaxGroupsWithSettings,
-                                  " groups have settings already, which is the limit. Unset those "
-                                  "of groups that you do not need any more"));
+  const size_t limit = kMaxGroupsWithSettings - (is_operator ? 0 : kGroupsReservedForOperators);
+  if (before.empty() && !after.empty() && image.group_configs().size() >= limit) {
+    return MakeError(
+        v1::POLICY_VIOLATION,
+        absl::StrCat(limit, " groups have settings already, which is the limit",
+                     is_operator ? "" : " for users without alter-configs on the cluster",
+                     ". Unset those of groups that you do not need any more"));
   }
   BatchBuilder builder(now.wall);
   for (auto& record : ConfigRecords(v1::CONFIG_RESOURCE_GROUP, group, before, after))

@@ -12,16 +12,20 @@ namespace {
 
 TEST(GroupChangesTest, StoresSettingsOfALimitedNumberOfGroups) {
   CoreHarness harness(kSettingsLevel);
-  const auto set = [&harness](const std::string& group) {
+  const auto set = [&harness](const std::string& group, bool is_operator = true) {
     v1::AlterConfigsRequest request;
     request.set_name(group);
     (*request.mutable_set())["consumer.session.timeout.ms"] = "1m";
     const auto change = AlterGroupConfigs(harness.core.speculative(), request, harness.now,
-                                          /*check_write=*/nullptr);
+                                          /*check_write=*/nullptr, is_operator);
     if (change.ok()) harness.Append(change->batches);
     return ErrorCodeOf(change.status());
   };
-  for (size_t i = 0; i < kMaxGroupsWithSettings; ++i) ASSERT_EQ(set(std::to_string(i)), v1::NONE);
+  for (size_t i = 0; i < kMaxGroupsWithSettings; ++i) {
+    ASSERT_EQ(set(std::to_string(i), /*is_operator=*/false),
+              i < 9000 ? v1::NONE : v1::POLICY_VIOLATION);
+    ASSERT_EQ(set(std::to_string(i)), v1::NONE);
+  }
   EXPECT_EQ(set("0"), v1::NONE);
   EXPECT_EQ(set("more"), v1::POLICY_VIOLATION);
   EXPECT_EQ(set(""), v1::INVALID_GROUP_ID);

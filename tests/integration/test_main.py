@@ -36,7 +36,10 @@ def _hide_the_users_cluster():
 def main(module_name):
     _hide_the_users_cluster()
     module = sys.modules[module_name]
-    suite = unittest.defaultTestLoader.loadTestsFromModule(module)
+    # Bazel's --test_filter may name classes or methods, separated by commas.
+    names = os.environ.get("TESTBRIDGE_TEST_ONLY")
+    loader = unittest.defaultTestLoader
+    suite = loader.loadTestsFromNames(names.split(","), module) if names else loader.loadTestsFromModule(module)
     result = unittest.TextTestRunner(verbosity=2, resultclass=_Recorder).run(suite)
     path = os.environ.get("XML_OUTPUT_FILE")
     if path:

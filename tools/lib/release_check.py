@@ -29,7 +29,7 @@ PARTS = {
     "thread-sanitizer": "tools/lib/checks threads",
     "fuzzer": "tests/compat/fuzz",
     "memory": ". tools/lib/common.sh; run_bazel test //tests/integration:memory_test "
-              "--test_env=CONCLAVE_FULL_SIZE=1 --test_arg=HostileUserTest --test_timeout=3600",
+              "--test_env=CONCLAVE_FULL_SIZE=1 --test_filter=HostileUserTest --test_timeout=3600",
     "simulation": "tools/simulate --seconds 1800",
     "link-simulation": "tools/simulate --link --seconds 600",
     "soak": 'tools/soak --minutes 30 --dir "$OUTPUT"',
