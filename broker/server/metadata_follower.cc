@@ -80,6 +80,10 @@ void MetadataFollower::OnClosed(absl::Status status) { LeaveController(status); 
 void MetadataFollower::LeaveController(const absl::Status& why) {
   VLOG(1) << "the metadata watch on the controller at " << watch_.endpoint()
           << " ended: " << Describe(why);
+  if (!why.ok() && !IsRetriable(why)) {
+    LOG_EVERY_T(WARNING, 10) << "cannot get the metadata from the controller at "
+                             << watch_.endpoint() << "; the broker tries again: " << Describe(why);
+  }
   StopBehindTimer();
   controllers_.Failed(watch_.endpoint(), why);
   watch_.ReconnectLater();

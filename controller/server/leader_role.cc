@@ -11,6 +11,7 @@
 #include "common/network/rpc/controller_methods.h"
 #include "controller/core/base/broker_records.h"
 #include "controller/server/handovers.h"
+#include "controller/server/log_room.h"
 #include "controller/server/quorum_requests.h"
 #include "controller/upgrade/batch_gate.h"
 
@@ -27,6 +28,13 @@ absl::Status NotActive(NodeId node) {
                    absl::StrCat("controller ", node.value(),
                                 " is not active, and its users and ACLs do not allow the request; "
                                 "ask the active controller"));
+}
+
+size_t UncommittedBytes(const raft::RaftCore& raft) {
+  size_t bytes = 0;
+  for (LogIndex i = raft.commit_index() + 1; i <= raft.log().last_index(); ++i)
+    bytes += raft.log().At(i).Bytes();
+  return bytes;
 }
 
 absl::Status ControllerChanged() {
@@ -118,13 +126,13 @@ void LeaderRole::OnRead(raft::ReadContext context, absl::StatusOr<LogIndex> inde
 void LeaderRole::Answer(AnyChange change, AnyResponder respond) {
   executor_.CheckCurrent();
   if (!core_.active()) return respond(NotController());
-  // A client may ask for something that the feature level does not allow yet.
-  if (const absl::Status admitted =
-          change.ok() ? AdmitBatches(change->batches, core_.speculative().feature_level())
-                      : absl::OkStatus();
-      !admitted.ok())
-    return respond(admitted);
-  if (change.ok() && !Append(change->batches)) return respond(ControllerChanged());
+  if (change.ok()) {
+    // A client may ask for something that the feature level does not allow yet.
+    absl::Status admitted = AdmitBatches(change->batches, core_.speculative().feature_level());
+    admitted.Update(CheckRoomInLog(UncommittedBytes(raft_.core()), change->batches));
+    if (!admitted.ok()) return respond(admitted);
+    if (!Append(change->batches)) return respond(ControllerChanged());
+  }
   // The answer may be based on any entry of the log.
   const raft::LogPosition newest = raft_.core().log().last();
   const bool changes = change.ok() && !change->batches.empty();

@@ -10,6 +10,7 @@
 #include "common/data/metadata/topic_name.h"
 #include "controller/core/base/batch_builder.h"
 #include "controller/core/base/config_changes.h"
+#include "controller/core/base/setting_sizes.h"
 
 namespace conclave::controller {
 
@@ -41,6 +42,7 @@ absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterGroupConfigs(
   const ConfigMap& before = image.ConfigsOfGroup(group);
   ASSIGN_OR_RETURN(const ConfigMap after,
                    ApplyAlterations(GroupSettings(), image.feature_level(), before, request));
+  RETURN_IF_ERROR(CheckSettingSizes(before, after, /*partitions=*/0));
   RETURN_IF_ERROR(CheckGroupSettings(after));
   RETURN_IF_ERROR(CheckDeadLetterTopic(before, after, check_write));
   if (const std::string deletion = DescribeAddedDeletionOfGroup(before, after);

@@ -39,7 +39,10 @@ __attribute__((constructor)) void UseResolverOfSystem() {
 grpc::ChannelArguments ClientChannelArguments() {
   grpc::ChannelArguments args;
   args.SetUserAgentPrefix("conclave-cpp/" + ThisRelease().version);
-  args.SetMaxReceiveMessageSize(kMaxMessageBytes);
+  // A broker gets the whole metadata in one message, which the limits of a cluster keep below this
+  // size.
+  constexpr int kMaxResponseBytes = 1 << 30;
+  args.SetMaxReceiveMessageSize(kMaxResponseBytes);
   args.SetMaxSendMessageSize(-1);
   // Short backoffs find a restarted peer quickly. The callers limit how often they retry.
   args.SetInt(GRPC_ARG_INITIAL_RECONNECT_BACKOFF_MS, 20);

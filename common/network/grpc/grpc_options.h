@@ -36,7 +36,7 @@ inline constexpr int kMaxHeaderBytes = 24 << 10;
 // further calls wait.
 inline constexpr int kMaxConcurrentStreams = 1000;
 
-// The largest message that a client or server accepts. Conclave's own messages are smaller.
+// The largest message that a server accepts. Conclave's own messages are smaller.
 inline constexpr int kMaxMessageBytes = 64 << 20;
 
 grpc::ChannelArguments ClientChannelArguments();

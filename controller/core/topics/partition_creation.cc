@@ -31,6 +31,13 @@ absl::Status CheckCount(const MetadataImage& image, const Topic& topic, int64_t 
                      absl::StrCat(wanted - present, " partitions cannot be added at once to topic ",
                                   topic.name, "; the limit is ", kMaxPartitionsPerRequest));
   }
+  // The folder of a log has the topic's name and the partition's number, in at most 255 bytes.
+  constexpr int64_t kMaxPartitionsPerTopic = 100'000;
+  if (wanted > present && wanted > kMaxPartitionsPerTopic) {
+    return MakeError(v1::INVALID_PARTITIONS,
+                     absl::StrCat("topic ", topic.name, " can have at most ",
+                                  kMaxPartitionsPerTopic, " partitions; use several topics"));
+  }
   const size_t in_all = image.visible_partition_count() + static_cast<size_t>(wanted - present);
   if (in_all > kMaxPartitionsPerCluster) {
     return MakeError(v1::INVALID_PARTITIONS,

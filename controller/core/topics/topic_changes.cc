@@ -17,6 +17,7 @@
 #include "conclave/v1/errors.pb.h"
 #include "controller/core/base/batch_builder.h"
 #include "controller/core/base/config_changes.h"
+#include "controller/core/base/setting_sizes.h"
 #include "controller/core/base/unknown_topic.h"
 #include "controller/core/leadership/leadership_plan.h"
 
@@ -56,6 +57,7 @@ absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterConfigs(
   if (topic == nullptr) return UnknownTopic(request.name());
   ASSIGN_OR_RETURN(const auto own, ApplyAlterations(TopicSettings(), image.feature_level(),
                                                     topic->own_configs, request));
+  RETURN_IF_ERROR(CheckSettingSizes(topic->own_configs, own, topic->partitions.size()));
   const ConfigMap after = WithDefaults(own, image.DefaultsOfTopic(topic->name));
   RETURN_IF_ERROR(CheckRequiredTopicConfigs(topic->name, topic->configs, after));
   RETURN_IF_ERROR(CheckHasBucketFor(image, topic->own_configs, own));

@@ -14,6 +14,7 @@
 #include "common/data/config/topic_defaults.h"
 #include "common/data/metadata/topic_name.h"
 #include "controller/core/base/config_changes.h"
+#include "controller/core/base/setting_sizes.h"
 #include "controller/core/placement/placement.h"
 #include "controller/core/topics/creation_limits.h"
 #include "controller/core/topics/partition_creation.h"
@@ -68,6 +69,7 @@ class TopicCreation {
       RETURN_IF_ERROR(CheckSettingLevel(*TopicSettings().Find(key), image_.feature_level()));
     ASSIGN_OR_RETURN(const auto assignments,
                      topic.assignments().empty() ? Place(topic) : ReadAssignments(topic));
+    RETURN_IF_ERROR(CheckSettingSizes({}, configs, assignments.size()));
     const TopicId new_id = requested_id.IsNone() ? NewTopicId() : requested_id;
     ASSIGN_OR_RETURN(auto id, AddRecords(topic, new_id, configs, assignments));
     canonical_names_.emplace(CanonicalTopicName(topic.name()), topic.name());

@@ -83,6 +83,24 @@ class TopicsTest : public ::testing::Test, protected CoreHarness {
   }
 };
 
+TEST_F(TopicsTest, TheLimitOfASettingGrowsWithThePartitions) {
+  const std::string key = "leader.replication.throttled.replicas";
+  const std::string value(300, '1');
+  v1::NewTopic topic = Named("t");
+  (*topic.mutable_configs())[key] = value;
+  EXPECT_EQ(CodeOf(topic), v1::INVALID_CONFIG);
+  Send({Named("t")});
+  EXPECT_EQ(Alter("t", {{key, value}}, {}), v1::INVALID_CONFIG);
+  EXPECT_EQ(Grow("t", 3), v1::NONE);
+  EXPECT_EQ(Alter("t", {{key, value}}, {}), v1::NONE);
+}
+
+TEST_F(TopicsTest, ThePartitionsOfATopicHaveAtMostFiveDigits) {
+  Send({Named("t", 1, 1)});
+  for (int count = 10'000; count <= 100'000; count += 10'000) ASSERT_EQ(Grow("t", count), v1::NONE);
+  EXPECT_EQ(Grow("t", 100'001), v1::INVALID_PARTITIONS);
+}
+
 TEST_F(TopicsTest, DefaultsAreOnePartitionAndThreeReplicas) {
   const auto result = Send({Named("t")}).topics(0);
   EXPECT_EQ(result.partitions(), 1);
