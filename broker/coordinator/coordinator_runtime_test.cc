@@ -91,8 +91,20 @@ TEST_F(CoordinatorRuntimeTest, RepliesAfterTheCommitAndReadsOnlyCommittedState) 
   texts_.Get(2);
   EXPECT_EQ(texts_.Replies(), "");
   texts_.LeadershipConfirmed(ReadRound(1));
+  EXPECT_EQ(texts_.Replies(), "a;");
   texts_.HighWatermark(Offset(1), Now());
-  EXPECT_EQ(texts_.Replies(), "a;ab;");
+  EXPECT_EQ(texts_.Replies(), "ab;");
+}
+
+TEST_F(CoordinatorRuntimeTest, BuildsOneResponseAtATime) {
+  texts_.Get(1);
+  texts_.Tick({texts_.NextDeadline(), {}});
+  texts_.Get(2);
+  texts_.Get(3);
+  texts_.LeadershipConfirmed(ReadRound(1));
+  EXPECT_EQ(texts_.Replies(), "REQUEST_TIMED_OUT;");
+  texts_.LeadershipConfirmed(ReadRound(2));
+  for (const size_t count : {1u, 1u, 0u}) EXPECT_EQ(texts_.TakeActions().size(), count);
 }
 
 TEST_F(CoordinatorRuntimeTest, UndoesAFailedAppend) {

@@ -41,9 +41,9 @@ TEST_F(CoordinatorPartsTest, PresentMembersIncludeAnUncommittedJoin) {
 
 TEST_F(CoordinatorPartsTest, TheReaderSeesOnlyCommittedGroups) {
   const GroupReader reader(runtime_, members_, sessions_);
-  EXPECT_EQ(reader.ListGroups({}).groups_size(), 0);
+  EXPECT_EQ(reader.ListGroups({}, nullptr).groups_size(), 0);
   harness_.Run();
-  EXPECT_EQ(reader.ListGroups({}).groups_size(), 1);
+  EXPECT_EQ(reader.ListGroups({}, nullptr).groups_size(), 1);
 }
 
 TEST_F(CoordinatorPartsTest, ASessionExpiresSoonAfterItsStreamBreaks) {
