@@ -9,6 +9,13 @@
 #include "common/base/error/error.h"
 
 namespace conclave::client {
+namespace {
+
+// Records have their own connection. On a slow link, the answers to a group's heartbeats would
+// otherwise wait behind them, and the member would lose its partitions.
+constexpr int kConnectionForRecords = 1;
+
+}  // namespace
 
 FetchConnection::FetchConnection(std::string endpoint, Transport& transport, Executor& executor,
                                  const Random& random, Owner& owner)
@@ -16,8 +23,10 @@ FetchConnection::FetchConnection(std::string endpoint, Transport& transport, Exe
       executor_(executor),
       owner_(owner),
       stream_(fetch_methods::kFetchStreamWithPayloads,
-              {.longest_pause = Duration::Seconds(1), .message_resets_pause = false}, transport,
-              executor, random, *this) {}
+              {.longest_pause = Duration::Seconds(1),
+               .message_resets_pause = false,
+               .call = {.connection = kConnectionForRecords}},
+              transport, executor, random, *this) {}
 
 FetchConnection::~FetchConnection() = default;
 

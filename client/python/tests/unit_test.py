@@ -24,6 +24,7 @@ from conclave._produce.refusal import sort_out
 from conclave._read.offer import Offer
 from conclave._read.offsets import OffsetAnswer
 from conclave._read.partition import ReadPartition
+from conclave._read.response_size import ResponseSize
 from conclave._transaction.transaction import not_committed
 from conclave.records import TopicPartition
 
@@ -302,6 +303,17 @@ class ErrorTest(unittest.TestCase):
             self.assertAlmostEqual(backoff.next(), expected, delta=expected * 0.21)
         backoff.reset()
         self.assertLess(backoff.next(), 1.3)
+
+
+class ResponseSizeTest(unittest.TestCase):
+
+    def test_follows_the_speed_of_the_link(self):
+        size = ResponseSize()
+        for bytes_per_second, limit in (50e3, 64 << 10), (100e6, 4 << 20), (50e3, 128 << 10):
+            for _ in range(10):
+                full = {"records": [{"value": bytes(size.limit)}]}
+                size.adapt(messages.FetchResponse(partitions=[full]), size.limit / bytes_per_second)
+            self.assertEqual(size.limit, limit)
 
 
 if __name__ == "__main__":

@@ -176,6 +176,17 @@ class HealthAssessment {
     const v1::HealthProblem problem = ProblemOf(topic, partition);
     if (problem == v1::HEALTH_PROBLEM_UNSPECIFIED) return std::nullopt;
     if (problem == v1::HEALTH_PROBLEM_PARTITIONS_OFFLINE) {
+      // The note was written when the leader was lost, and assumes that fenced brokers have
+      // stopped.
+      for (const BrokerId member : partition.isr) {
+        const v1::DescribeBrokerResponse* answer = RunningFenced(member);
+        if (answer == nullptr || answer->session_problem().empty()) continue;
+        return Group{
+            problem,
+            absl::StrCat("broker ", member.value(),
+                         " is in sync and running, but has no session with the active controller"),
+            NextStep(Reason::Step::kSeeBroker)};
+      }
       return Group{problem, partition.note,
                    "Do what the cause says. 'A partition has no leader' in docs/emergencies.md has "
                    "more"};

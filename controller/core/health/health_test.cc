@@ -254,6 +254,7 @@ TEST_F(HealthTest, WarnsOfTooManyProducers) {
 }
 
 TEST_F(HealthTest, QuotesAFencedBrokerThatIsRunning) {
+  Create("one", {{3}});
   Lose(3);
   v1::DescribeBrokerResponse answer;
   answer.set_broker_id(3);
@@ -267,9 +268,10 @@ TEST_F(HealthTest, QuotesAFencedBrokerThatIsRunning) {
                                     {},
                                     {},
                                     {{BrokerId(3), answer}}});
-  ASSERT_EQ(health.findings_size(), 1);
-  EXPECT_TRUE(health.findings(0).what().ends_with("is running, but is not active"));
-  EXPECT_TRUE(health.findings(0).cause().ends_with("It reports no session: timed out"));
+  ASSERT_EQ(health.findings_size(), 2);
+  EXPECT_TRUE(health.findings(0).cause().starts_with("broker 3 is in sync and running"));
+  EXPECT_TRUE(health.findings(1).what().ends_with("is running, but is not active"));
+  EXPECT_TRUE(health.findings(1).cause().ends_with("It reports no session: timed out"));
 }
 
 }  // namespace

@@ -14,6 +14,7 @@ from conclave._base.event_loop import EventLoopThread
 from conclave._base.log import log
 from conclave._base.metadata import MetadataCache
 from conclave._read.partition import ReadPartition
+from conclave._read.response_size import ResponseSize
 from conclave.errors import AccessError, ConclaveError, ErrorCode
 from conclave.records import TopicPartition
 
@@ -27,7 +28,6 @@ _GRACE = 3.0
 _FETCH_TIMEOUT = 600.0
 # A request that has run for this long probably waits for new records.
 _PROMPT_FETCH = 0.05
-_RESPONSE_BYTES = 4 << 20
 PARTITION_BYTES = 1 << 20
 """The maximum size of one partition's records in a response."""
 
@@ -77,6 +77,7 @@ class Fetcher:
         self._running: dict[str, _Request] = {}
         self._pauses: dict[str, Backoff] = defaultdict(lambda: Backoff(0.02, 1.0))
         self._not_before: dict[str, float] = {}
+        self._sizes: dict[str, ResponseSize] = defaultdict(ResponseSize)
 
     def update(self, endpoint: str, wanted: Mapping[TopicPartition, Wanted], now: float) -> float:
         """Requests these partitions from a broker, unless a running request includes them. Returns
@@ -96,7 +97,7 @@ class Fetcher:
             running.task.cancel()
         request = self._running[endpoint] = _Request(wanted, now)
         # The positions may change before the task starts, so the message is built now.
-        message = _message(wanted, self._read_committed, self._rack)
+        message = _message(wanted, self._read_committed, self._rack, self._sizes[endpoint].limit)
         request.task = self._loop.spawn(self._fetch(endpoint, request, message))
         return float("inf")
 
@@ -104,6 +105,7 @@ class Fetcher:
         failed = False
         try:
             response = await self._call(endpoint, request, message)
+            self._sizes[endpoint].adapt(response, time.monotonic() - request.began)
             for result in response.partitions:
                 wanted = request.partitions.get(TopicPartition(result.topic, result.partition))
                 # The position may have changed since the request.
@@ -159,10 +161,10 @@ class Fetcher:
                 call.exception()
 
 
-def _message(wanted: Mapping[TopicPartition, Wanted], read_committed: bool, rack: str) -> Any:
+def _message(wanted: Mapping[TopicPartition, Wanted], read_committed: bool, rack: str,
+             max_bytes: int) -> Any:
     request = messages.FetchRequest(decode=True, read_committed=read_committed, client_rack=rack,
-                                    max_bytes=_RESPONSE_BYTES,
-                                    max_wait_ms=int(_LONGEST_FETCH * 1000))
+                                    max_bytes=max_bytes, max_wait_ms=int(_LONGEST_FETCH * 1000))
     # If the response has no room for all partitions, the ones with more records wait.
     for partition, epoch, *_ in sorted(wanted.values(), key=lambda one: one.partition.bytes):
         request.partitions.add(
