@@ -302,9 +302,10 @@ void ConsumerMembership::Leave(StreamId stream, const MemberName& name, bool wil
 }
 
 void ConsumerMembership::RemoveMembers(const std::string& group,
-                                       const std::map<std::string, std::string>& reasons, Now now) {
+                                       const std::map<std::string, std::string>& reasons, Now now,
+                                       bool stores_new_offsets) {
   RecordWriter writer = runtime_.NewWriter(now);
-  StartNewPartitionsAtZero(writer, group, runtime_.topics());
+  if (stores_new_offsets) StartNewPartitionsAtZero(writer, group, runtime_.topics());
   std::vector<Deferred> then;
   std::string all;
   for (const auto& [id, given] : reasons) {

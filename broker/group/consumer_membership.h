@@ -28,7 +28,7 @@ class ConsumerMembership {
   void HandleMessage(StreamId stream, const v1::MemberMessage& message, Now now);
   // See GroupRuntime::RemoveMembers().
   void RemoveMembers(const std::string& group, const std::map<std::string, std::string>& reasons,
-                     Now now);
+                     Now now, bool stores_new_offsets = true);
 
  private:
   void HandleFirstMessage(StreamId stream, const v1::MemberMessage& message, Now now);

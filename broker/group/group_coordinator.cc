@@ -202,14 +202,18 @@ void GroupCoordinator::TopicsChanged(const std::vector<TopicChange>& changes,
   std::vector<std::string> groups;
   for (const auto& [name, group] : speculative().groups()) groups.push_back(name);
   for (const std::string& group : groups) {
-    if (const ShareGroup* shared = speculative().FindShareGroup(group)) {
-      if (Subscribes(*shared, changed)) share_members_.FollowTopics(group, now);
+    const Group& stored = *speculative().Find(group);
+    const bool subscribes =
+        stored.share ? Subscribes(*stored.share, changed) : Subscribes(stored, changed, topics_);
+    const auto admission = subscribes ? AdmitNewPartitions(group, now) : nullptr;
+    if (IsShareGroup(group)) {
+      if (subscribes) share_members_.FollowTopics(group, now);
       if (any_linked || any_deleted) AdaptProgressToTopics(*this, group, purged_topics_, now);
       continue;
     }
     // A rewind raises a leader epoch, so its topic is among the changes.
     if (any_linked) LowerRewoundOffsets(*this, members_, group, now);
-    if (Subscribes(*speculative().Find(group), changed, topics_)) {
+    if (subscribes && !speculative().Find(group)->members.empty()) {
       RecordWriter writer = NewWriter(now);
       StartNewPartitionsAtZero(writer, group, topics_);
       // The reason names no topic, because a member may lack the permission to see it.
@@ -223,6 +227,23 @@ void GroupCoordinator::TopicsChanged(const std::vector<TopicChange>& changes,
   if (any_deleted) ForgetPurgedTopics();
 }
 
+std::shared_ptr<void> GroupCoordinator::AdmitNewPartitions(const std::string& group, Now now) {
+  if (!admit_partitions_) return nullptr;
+  const Group& stored = *speculative().Find(group);
+  const auto admission = admit_partitions_(group, CountNewPartitions(stored, topics_));
+  if (admission.ok()) return *admission;
+  const std::string why(admission.status().message());
+  std::map<std::string, std::string> reasons;
+  if (stored.share) {
+    for (const auto& [id, member] : stored.share->members) reasons[id] = why;
+    share_members_.RemoveMembers(group, reasons, now);
+  } else {
+    for (const auto& [id, member] : stored.members) reasons[id] = why;
+    consumers_.RemoveMembers(group, reasons, now, /*stores_new_offsets=*/false);
+  }
+  return nullptr;
+}
+
 // Adapts all groups to the current topics. Needed after loading, and after a failed append, because
 // the groups may not reflect all changes of the topics.
 void GroupCoordinator::UpdateAllGroups(Now now) {
@@ -230,6 +251,7 @@ void GroupCoordinator::UpdateAllGroups(Now now) {
   std::vector<std::string> groups;
   for (const auto& [name, group] : speculative().groups()) groups.push_back(name);
   for (const std::string& group : groups) {
+    const auto admission = AdmitNewPartitions(group, now);
     if (IsShareGroup(group)) {
       share_members_.FollowTopics(group, now);
       AdaptProgressToTopics(*this, group, purged_topics_, now);

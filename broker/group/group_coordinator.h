@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -19,6 +20,7 @@
 #include "broker/group/group_reader.h"
 #include "broker/group/group_runtime.h"
 #include "broker/group/member_sessions.h"
+#include "broker/group/new_partitions.h"
 #include "broker/group/offset_commits.h"
 #include "broker/group/present_members.h"
 #include "broker/group/restored_offsets.h"
@@ -81,6 +83,13 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
   void SetIsTopicDeleted(std::function<bool(TopicId)> is_deleted) {
     topics_.SetIsDeleted(std::move(is_deleted));
   }
+
+  // `admit` decides whether a group has the memory for new partitions. The coordinator keeps its
+  // result until it has assigned them. After an error, it removes the group's members instead.
+  // Without this call, all groups are admitted.
+  using AdmitPartitions =
+      std::function<absl::StatusOr<std::shared_ptr<void>>(const std::string& group, NewPartitions)>;
+  void SetAdmitPartitions(AdmitPartitions admit) { admit_partitions_ = std::move(admit); }
 
   // --- Members ---
 
@@ -183,6 +192,8 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
   void OnTick(Now now) override;
   void OnResigned(const absl::Status& why) override { sessions_.EndAll(why); }
 
+  // Call this before a group is adapted to the topics; see SetAdmitPartitions().
+  std::shared_ptr<void> AdmitNewPartitions(const std::string& group, Now now);
   void UpdateAllGroups(Now now);
   void ForgetPurgedTopics();
   void UpdateGroup(const std::string& group, Now now);
@@ -193,6 +204,7 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
   CoordinatorConfig config_;
   Random random_;
   TopicView topics_;
+  AdmitPartitions admit_partitions_;
   // The deleted topics whose offsets may still have to be removed.
   std::set<TopicId> purged_topics_;
   RestoredOffsets restored_offsets_;

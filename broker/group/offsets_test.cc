@@ -99,6 +99,22 @@ TEST_F(OffsetsTest, NewPartitionsStartAtZeroEvenAfterAFailedAppend) {
   for (int32_t p = 0; p < 4; ++p) EXPECT_EQ(Read(p), std::nullopt) << p;
 }
 
+TEST_F(OffsetsTest, AGroupWithoutRoomForNewPartitionsLosesItsMembersAndDoesNotGrow) {
+  harness.coordinator->SetAdmitPartitions(
+      [](const std::string&, NewPartitions count) -> absl::StatusOr<std::shared_ptr<void>> {
+        EXPECT_EQ(count.without_offset, count.unassigned);
+        if (count.unassigned > 1) return MakeError(v1::OVERLOADED, "no room");
+        return std::shared_ptr<void>();
+      });
+  TestMember a(harness, "g");
+  a.Connect();
+  harness.SetTopic("t", 5);
+  EXPECT_EQ(Read(4), 0);
+  harness.SetTopic("t", 7);
+  EXPECT_EQ(Read(5), std::nullopt);
+  EXPECT_EQ(harness.coordinator->committed().Find("g")->MemberCount(), 0u);
+}
+
 // Otherwise a group with the reset policy `latest` would read the whole topic.
 TEST_F(OffsetsTest, AnOldTopicThatAMemberAddsToItsSubscriptionIsNotNew) {
   harness.SetTopic("u", 1);

@@ -24,6 +24,9 @@ bool AbortedTransactions::Contains(const BatchHeader& header) const {
 
 Buffer AbortedTransactions::Hide(Buffer batches) const {
   if (markers_.empty()) return batches;
+  // Each step below searches the slices from their start.
+  constexpr size_t kMaxSearchedSlices = 256;
+  if (batches.slices().size() > kMaxSearchedSlices) batches = Buffer(batches.ToString());
   Buffer visible;
   size_t copied = 0;
   for (size_t at = 0; const auto header = ParseBatchHeader(batches, at);) {

@@ -5,6 +5,8 @@
 #include <atomic>
 #include <cstddef>
 
+#include "common/base/budget/fair_budget.h"
+
 namespace conclave::broker {
 
 // Divides a fixed amount of memory evenly among the fetches that read from files. A fetch never
@@ -34,9 +36,12 @@ class ReadBudget {
   };
 
   size_t shares() const { return shares_; }
+  // The memory for the records that fetches keep while they wait for `min_bytes`.
+  FairBudget& waiting_fetches() { return waiting_fetches_; }
 
  private:
   std::atomic<size_t> shares_ = 0;
+  FairBudget waiting_fetches_{size_t{256} << 20};
 };
 
 }  // namespace conclave::broker

@@ -64,8 +64,8 @@ class CoordinatorHost : private ReplicaWatcher,
     if (!base.BeginLoad(replayer)) return;
     const auto coordinator = host.Coordinator();
     coordinator->Load(replayer.image(), base.epoch_start_, base.Now());
-    coordinator->HighWatermark(base.Leader()->high_watermark(), base.Now());
     base.MeasureState();
+    coordinator->HighWatermark(base.Leader()->high_watermark(), base.Now());
   }
 
   LeaderEpoch epoch() const { return epoch_; }
@@ -124,6 +124,7 @@ class CoordinatorHost : private ReplicaWatcher,
 
   ReplicaSet& replicas() const { return replicas_; }
   const StateLedger& ledger() const { return ledger_; }
+  StateLedger& ledger() { return ledger_; }
   const Lifetime& lifetime() const { return lifetime_; }
 
  private:

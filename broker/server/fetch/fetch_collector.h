@@ -52,6 +52,7 @@ class FetchCollector : private FetchCursor::Owner {
   // The size limit of a response. A lower limit keeps the records that are collected already.
   size_t max_bytes() const { return max_bytes_; }
   void set_max_bytes(size_t bytes) { max_bytes_ = bytes; }
+  const FetchContext& context() const { return context_; }
   // The size of the records in the next response.
   size_t bytes() const { return bytes_; }
   // Returns true if the next response has records or errors.

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "broker/server/services/request_limits.h"
+#include "common/network/rpc/request_account.h"
 
 namespace conclave::broker {
 namespace {
@@ -20,6 +21,7 @@ FetchWait::FetchWait(Executor& executor, const v1::FetchRequest& request,
     : executor_(executor),
       min_bytes_(static_cast<size_t>(std::clamp(
           request.min_bytes(), 1, request.decode() ? kMostAwaitedDecodedBytes : INT32_MAX))),
+      account_(AccountOf(caller)),
       on_ready_(std::move(on_ready)),
       joint_wait_(caller.joint_wait) {
   const MonotonicTime now = executor_.clock().Now();
@@ -47,10 +49,18 @@ size_t FetchWait::ShareBytes(FetchCollector& collector) {
   return joint_wait_->AddBytes(static_cast<int64_t>(shared_bytes_) - before);
 }
 
+bool FetchWait::ReserveMemory(const FetchCollector& collector) {
+  memory_.reset();
+  if (collector.bytes() == 0) return true;
+  memory_ = collector.context().budget.waiting_fetches().Reserve(account_, collector.bytes());
+  return memory_ != nullptr;
+}
+
 void FetchWait::Advance(FetchCollector& collector) {
   executor_.CheckCurrent();
   collector.Step();
-  if (ShareBytes(collector) >= min_bytes_ || collector.IsFull() || collector.has_error()) {
+  if (ShareBytes(collector) >= min_bytes_ || collector.IsFull() || collector.has_error() ||
+      !ReserveMemory(collector)) {
     is_ending_ = true;
   }
   if (is_ending_ && joint_wait_ != nullptr) joint_wait_->End();

@@ -5,8 +5,10 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string>
 
 #include "broker/server/fetch/fetch_collector.h"
+#include "common/base/budget/fair_budget.h"
 #include "common/base/executor/executor.h"
 #include "common/base/executor/lifetime.h"
 #include "common/base/types/time.h"
@@ -19,7 +21,8 @@ namespace conclave::broker {
 // Decides when a long poll is answered: when it has `min_bytes`, when a partition has an error, or
 // after `max_wait_ms`. In each case the collector first finishes its reads from the files, until
 // shortly before the deadline. Otherwise a client would never get records from a slow disk.
-// The parts of a fetch for several shards count their bytes together, and end together.
+// The parts of a fetch for several shards count their bytes together, and end together. A fetch
+// also ends early if its user has no memory for the records that it would keep.
 //
 // Not thread-safe; use it on the shard's executor.
 class FetchWait {
@@ -38,9 +41,13 @@ class FetchWait {
   void OnTimer(FetchCollector& collector);
   // Returns the bytes that are ready for this fetch on all shards together.
   size_t ShareBytes(FetchCollector& collector);
+  // Returns false if the user has no memory for the collected records.
+  bool ReserveMemory(const FetchCollector& collector);
 
   Executor& executor_;
   const size_t min_bytes_;
+  const std::string account_;
+  FairBudget::Reservation memory_;
   std::function<void()> on_ready_;
   // The end of `max_wait_ms`, and the time at which the response is sent at the latest.
   MonotonicTime end_of_wait_;

@@ -65,6 +65,20 @@ TEST_P(WaitingFetchTest, WaitsForMinBytesLooksOnlyAtTheChangedPartitionAndCounts
   EXPECT_EQ(world_.opener.traffic().Of("t")->sent_bytes, 20u * batch_bytes_);
 }
 
+TEST_P(WaitingFetchTest, RespondsEarlyIfItsUserHasNoMemoryForTheRecords) {
+  budget_.waiting_fetches().SetLimit(batch_bytes_);
+  Append(0, 1);
+  v1::FetchRequest request = RequestFor(1);
+  request.set_min_bytes(1 << 20);
+  Fetch(request);
+  EXPECT_FALSE(response_);
+  Append(0, 1);
+  RunMilliseconds(1);
+  ASSERT_TRUE(response_);
+  EXPECT_EQ(NextOffsets(*response_), Offsets{2});
+  EXPECT_EQ(budget_.waiting_fetches().used_bytes(), 0u);
+}
+
 TEST_P(WaitingFetchTest, RespondsWithWhatItHasAfterMaxWait) {
   Append(0, 1);
   v1::FetchRequest request = RequestFor(1);

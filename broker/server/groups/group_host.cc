@@ -17,6 +17,9 @@ GroupHost::GroupHost(PartitionId id, group::CoordinatorConfig config, const Rand
       peers_(peers),
       coordinator_(config, random) {
   coordinator_.SetClassicMembership(classic_);
+  coordinator_.SetAdmitPartitions([this](const std::string& name, group::NewPartitions count) {
+    return ledger().Admit(name, /*user=*/"", GroupSize::GrowthByTopics(count));
+  });
   coordinator_.SetIsTopicDeleted([&replicas](TopicId topic_id) {
     const Topic* topic = replicas.image().FindTopic(topic_id);
     return topic != nullptr && topic->deletion.has_value();

@@ -144,6 +144,11 @@ size_t GroupSize::ClassicBytes() const {
 
 // --- Growth by members
 
+StateSize GroupSize::GrowthByTopics(group::NewPartitions count) {
+  return {kStateCopies * count.without_offset * kOffsetBytes,
+          kStateCopies * count.unassigned * 2 * kEntryBytes};
+}
+
 StateSize GroupSize::WithGroup(StateSize growth) const {
   if (!exists_ && growth != StateSize()) growth.stored += kStateCopies * kGroupBytes;
   return growth;

@@ -7,6 +7,7 @@
 
 #include "broker/group/classic/classic_group.h"
 #include "broker/group/image.h"
+#include "broker/group/new_partitions.h"
 #include "broker/group/topic_view.h"
 #include "broker/server/coordinators/coordinator_memory.h"
 #include "conclave/v1/group.pb.h"
@@ -26,6 +27,7 @@ class GroupSize {
             const group::TopicView& topics);
 
   StateSize Measure() const;
+  static StateSize GrowthByTopics(group::NewPartitions count);
 
   // GroupService does not compile if one of its requests is missing here.
   StateSize GrowthBy(const v1::MemberMessage& message) const;

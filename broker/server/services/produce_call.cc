@@ -72,8 +72,9 @@ absl::StatusOr<Buffer> BatchOf(const v1::ProducePartition& partition, Buffer bat
 }  // namespace
 
 size_t ProduceCall::Start(const Context& context, produce_methods::ProduceRequest request,
-                          Permissions& permissions, Answer answer) {
+                          Permissions& permissions, Answer answer, std::string user) {
   const auto call = std::make_shared<ProduceCall>(context, std::move(request), std::move(answer));
+  call->user_ = std::move(user);
   call->Run(permissions);
   return call->unappended_bytes_;
 }
@@ -152,8 +153,12 @@ absl::StatusOr<ProducedBatch> ProduceCall::CheckInTime(const Buffer& batch,
   }
   const Clock& clock = context_.executor.clock();
   const MonotonicTime start = clock.Now();
+  const auto header = ParseBatchHeader(batch, 0);
+  const bool is_compressed = header && header->compression() != Compression::kNone;
+  if (is_compressed) RETURN_IF_ERROR(context_.decompressions->Admit(user_, start));
   auto checked = CheckProduced(batch, limits);
   const Duration took = clock.Now() - start;
+  if (is_compressed) context_.decompressions->Charge(user_, batch.size(), took, start + took);
   check_time_ = check_time_ + took;
   longest_check_ = std::max(longest_check_, took);
   return checked;

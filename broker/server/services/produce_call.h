@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -14,6 +15,7 @@
 #include "broker/partition/replica/pending_replicas.h"
 #include "broker/partition/replica/replica.h"
 #include "broker/partition/streams/copy_pace.h"
+#include "broker/server/services/decompression_limiter.h"
 #include "broker/server/services/partition_lookup.h"
 #include "broker/server/services/recompression_queue.h"
 #include "broker/server/services/verification_queue.h"
@@ -44,13 +46,15 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
     RecompressionQueue* recompressions = nullptr;
     // The call reports to this object how long a request with acks=all took. May be nullptr.
     CopyPace* copy_pace = nullptr;
+    std::shared_ptr<DecompressionLimiter> decompressions = std::make_shared<DecompressionLimiter>();
   };
   using Answer = std::function<void(v1::ProduceResponse)>;
 
   // Calls `answer` once, possibly before this returns. `context` must exist until then. Returns the
-  // size of the batches that wait in memory until their logs can take them.
+  // size of the batches that wait in memory until their logs can take them. `user` comes from
+  // AccountOf().
   static size_t Start(const Context& context, produce_methods::ProduceRequest request,
-                      Permissions& permissions, Answer answer);
+                      Permissions& permissions, Answer answer, std::string user = {});
 
   // Use Start() instead.
   ProduceCall(const Context& context, produce_methods::ProduceRequest request, Answer answer);
@@ -75,7 +79,8 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
   // acks=all, Completed() sets the base offset later.
   absl::Status ProduceOne(const v1::ProducePartition& partition, int index,
                           Permissions& permissions);
-  // Calls CheckProduced(), unless the checks of this request have taken too long already.
+  // Calls CheckProduced(), unless the checks of this request or of its user have taken too long
+  // already.
   absl::StatusOr<ProducedBatch> CheckInTime(const Buffer& batch, const ProduceLimits& limits);
   absl::Status CheckTopicAndAcks(const Replica& replica) const;
   absl::Status CheckTransactionalRequest(Permissions& permissions) const;
@@ -102,6 +107,7 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
   // The batches of the partitions, until they are checked.
   std::vector<Buffer> batches_;
   Answer answer_;
+  std::string user_;
   v1::ProduceResponse response_;
   std::vector<Wait> waits_;
   // Counts the batches without a result, and Run() until it has started all of them.

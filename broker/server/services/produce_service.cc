@@ -34,7 +34,8 @@ ProduceService::Produce ProduceTo(ReplicaSet& replicas, VerificationQueue& verif
       .copy_pace = &replicas.copy_pace()});
   return
       [context](ProduceRequest request, const RequestContext& caller, ProduceCall::Answer answer) {
-        return ProduceCall::Start(*context, std::move(request), *caller.guard, std::move(answer));
+        return ProduceCall::Start(*context, std::move(request), *caller.guard, std::move(answer),
+                                  AccountOf(caller));
       };
 }
 

@@ -27,7 +27,8 @@ void Buffer::Append(Slice slice) {
 }
 
 void Buffer::Append(const Buffer& other) {
-  slices_.reserve(slices_.size() + other.slices_.size());
+  // Reserving the exact size each time would make many appends take quadratic time.
+  if (slices_.empty()) slices_.reserve(other.slices_.size());
   for (size_t i = 0, n = other.slices_.size(); i < n; ++i) Append(Slice(other.slices_[i]));
 }
 

@@ -1,0 +1,23 @@
+#ifndef CONCLAVE_BROKER_GROUP_NEW_PARTITIONS_H_
+#define CONCLAVE_BROKER_GROUP_NEW_PARTITIONS_H_
+
+#include <cstddef>
+
+#include "broker/group/image.h"
+#include "broker/group/topic_view.h"
+
+namespace conclave::group {
+
+// What a group would gain if the coordinator adapted it to the present topics.
+struct NewPartitions {
+  // The partitions that the members subscribe to, but that are not assigned yet.
+  size_t unassigned = 0;
+  // Those of them for which the coordinator would store an offset; see StartNewPartitionsAtZero().
+  size_t without_offset = 0;
+};
+
+NewPartitions CountNewPartitions(const Group& group, const TopicView& topics);
+
+}  // namespace conclave::group
+
+#endif  // CONCLAVE_BROKER_GROUP_NEW_PARTITIONS_H_
