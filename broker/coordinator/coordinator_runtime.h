@@ -18,6 +18,7 @@
 #include "broker/coordinator/coordinator_errors.h"
 #include "broker/coordinator/pending_batches.h"
 #include "broker/coordinator/read_rounds.h"
+#include "broker/coordinator/record_batches.h"
 #include "broker/coordinator/types.h"
 #include "broker/coordinator/waiting_requests.h"
 #include "common/base/types/ids.h"
@@ -181,8 +182,7 @@ class CoordinatorRuntime : public Coordinator {
     absl::Status refused = CheckServing();
     if (refused.ok() && requests_.size() >= options_.max_waiting_requests)
       refused = TooManyRequests(options_.max_waiting_requests);
-    if (refused.ok() && batches_.bytes() > kMaxUncommittedBytes)
-      refused = TooManyUncommittedBytes();
+    if (refused.ok() && IsBacklogged()) refused = TooManyUncommittedBytes();
     if (!refused.ok()) {
       AddAction(Reply{request, std::move(refused), {}});
       return false;
@@ -191,6 +191,7 @@ class CoordinatorRuntime : public Coordinator {
     ScheduleTick(now.mono + options_.request_timeout);
     return true;
   }
+  bool IsBacklogged() const { return batches_.bytes() > kMaxUncommittedBytes; }
   bool IsWaiting(RequestId request) const { return requests_.Contains(request); }
   // Hold() stops the timeout of a call, and Release() starts it again.
   void Hold(RequestId request) { requests_.Hold(request); }
@@ -206,14 +207,14 @@ class CoordinatorRuntime : public Coordinator {
 
   // Apply new records to this image, and then pass them to Commit().
   Image& mutable_speculative() { return batches_.mutable_speculative(); }
-  // Appends the records as one batch, and returns its ticket; nullopt if there are none. Executes
-  // `then` when all records so far are committed.
+  // Appends the records as one batch if they fit (SplitIntoBatches), and returns the last ticket;
+  // nullopt if there are none. Executes `then` when all records so far are committed.
   std::optional<AppendTicket> Commit(std::vector<Record> records, std::vector<Deferred> then,
                                      Now now) {
     std::optional<AppendTicket> ticket;
-    if (!records.empty()) {
-      ticket = batches_.Add(records);
-      AddAction(Append{*ticket, std::move(records)});
+    for (std::vector<Record>& batch : SplitIntoBatches(std::move(records))) {
+      ticket = batches_.Add(batch);
+      AddAction(Append{*ticket, std::move(batch)});
     }
     for (Deferred& deferred : then) Defer(std::move(deferred), now);
     return ticket;

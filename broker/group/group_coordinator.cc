@@ -76,6 +76,10 @@ void GroupCoordinator::HandleMemberMessage(StreamId stream, const v1::MemberMess
   if (absl::Status serving = CheckServing(); !serving.ok()) {
     return AddAction(EndStream{stream, std::move(serving)});
   }
+  if (message.has_subscription() && IsBacklogged()) {
+    sessions_.StreamClosed(stream, now);
+    return AddAction(EndStream{stream, coordinator::TooManyUncommittedBytes()});
+  }
   const size_t patterns = topics_.pattern_count();
   consumers_.HandleMessage(stream, message, now);
   if (topics_.pattern_count() > patterns) ForgetUnusedPatterns();

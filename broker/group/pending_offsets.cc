@@ -43,14 +43,16 @@ void EndPendingOffsets(RecordWriter& writer, const std::string& group, ProducerI
                        int32_t transaction_number, bool commit) {
   for (auto& [key, ended] : AllPendingOf(writer, group)) {
     if (key.second != producer || ended.transaction_number != transaction_number) continue;
-    for (const auto& [other, pending] : PendingOf(writer, group, key.first)) {
-      if (other == key || (commit && pending.order < ended.order))
-        writer.Put(PendingTombstone(group, other));
+    if (commit) {
+      ended.offset.committed_at = writer.wall();
+      writer.Put(ended.offset.offset < Offset(0) ? OffsetTombstone(group, key.first)
+                                                 : RecordOfOffset(group, key.first, ended.offset));
+      for (const auto& [other, pending] : PendingOf(writer, group, key.first)) {
+        if (pending.order < ended.order) writer.Put(PendingTombstone(group, other));
+      }
     }
-    if (!commit) continue;
-    ended.offset.committed_at = writer.wall();
-    writer.Put(ended.offset.offset < Offset(0) ? OffsetTombstone(group, key.first)
-                                               : RecordOfOffset(group, key.first, ended.offset));
+    // This record comes last. If only a first batch is stored, a retry then finishes the rest.
+    writer.Put(PendingTombstone(group, key));
   }
 }
 

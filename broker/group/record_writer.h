@@ -16,7 +16,7 @@
 namespace conclave::group {
 
 // Collects the records of one operation and immediately applies each of them to the image. Either
-// all records are appended as one batch, or none.
+// all records are appended as one batch, or none. SplitIntoBatches() has the one exception.
 class RecordWriter {
  public:
   // `image` must outlive this object.

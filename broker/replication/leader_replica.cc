@@ -549,6 +549,11 @@ bool LeaderReplica::MayJoin(BrokerId broker, const Follower& follower) const {
   if (!IsCandidate(broker, follower)) return false;
   // The new member may complete a move, and any replica in the ISR may then become the leader.
   if (IsMoving() && HasMinimumIsr() && !IsReadyForHandover()) return false;
+  // A follower that is stuck has itself stopped the high watermark. It would return at once after
+  // each removal, and the partition would look healthy.
+  if (Counted(*follower.acknowledged) == high_watermark_ &&
+      last_seen_ - history_.CurrentAt(high_watermark_, last_seen_) >= config_.replica_lag_time_max)
+    return false;
   return Counted(*follower.acknowledged) >= high_watermark_ &&
          Counted(*follower.acknowledged) >= epoch_start_;
 }

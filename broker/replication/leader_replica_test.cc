@@ -254,6 +254,21 @@ TEST_F(LeaderReplicaTest, AFollowerThatLagsLeavesTheIsr) {
   EXPECT_EQ(leader_->high_watermark(), Offset(30));
 }
 
+TEST_F(LeaderReplicaTest, AFollowerThatIsStuckAtTheHighWatermarkReturnsOnlyWithProgress) {
+  Position(2, 20, 4);
+  Position(3, 20, 4);
+  Append(30, 100);
+  leader_->Tick(At(16'000));
+  ASSERT_EQ(leader_->TakeProposal().value().isr.size(), 1u);
+  state_.isr = {BrokerId(1)};
+  state_.partition_epoch = PartitionEpoch(1);
+  leader_->MetadataChanged(state_, min_isr_, At(16'001));
+  Ack(2, 20, 20, 1, 17'000);
+  EXPECT_FALSE(leader_->TakeProposal());
+  Ack(2, 25, 25, 1, 18'000);
+  EXPECT_TRUE(leader_->TakeProposal());
+}
+
 TEST_F(LeaderReplicaTest, AFollowerJoinsWhenItHasReachedHighWatermarkAndEpochStart) {
   state_.isr = {BrokerId(1), BrokerId(2)};
   Make(20, 15);
