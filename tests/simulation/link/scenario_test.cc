@@ -223,26 +223,29 @@ TEST_P(LinkScenario, NoticesThatTheSourceHasShortenedTheLifeOfTombstonesDuringAP
 
 TEST_P(LinkScenario, ObeysItsPauseAndItsRateLimit) {
   constexpr size_t kRate = 20'000;
+  constexpr size_t kValueBytes = 5'000;
   BeginCopy();
   link_.SetPaused(true);
   link_.SetRate(kRate);
   RunFor(2);
   const Offset end = EndOf(copy_);
   Applications& clients = StartClients(source_);
-  clients.PadValues(5'000);
+  clients.PadValues(kValueBytes);
   RunFor(15);
   clients.Stop();
   EXPECT_EQ(EndOf(copy_), end);
+  // Only answers with records count. The link waits after each, so the last one is not paid yet.
   size_t received = 0;
+  size_t last = 0;
   FilterAnswers([&](Buffer frame) {
-    received += frame.size();
+    if (frame.size() >= kValueBytes) received += last = frame.size();
     return frame;
   });
   link_.SetPaused(false);
   RunFor(20);
   FilterAnswers(nullptr);
   EXPECT_GT(received, 12 * kRate);
-  EXPECT_LT(received, 28 * kRate);
+  EXPECT_LT(received - last, 21 * kRate);
   link_.SetRate(0);
   CheckSameRecords(link_);
 }
