@@ -60,7 +60,8 @@ void FetchCollector::CheckAllAgain() {
 
 size_t FetchCollector::Room() const {
   if (unpacked_bytes_ >= kMostDecodedBytes) return 0;
-  return Remaining(max_bytes_, bytes_ + bytes_being_read_);
+  return std::min(Remaining(max_bytes_, bytes_ + bytes_being_read_),
+                  Remaining(wanted_bytes_, bytes_));
 }
 
 size_t FetchCollector::RoomForFiles() const {
@@ -68,7 +69,8 @@ size_t FetchCollector::RoomForFiles() const {
 }
 
 bool FetchCollector::IsFull() const {
-  if (bytes_ >= max_bytes_ || unpacked_bytes_ >= kMostDecodedBytes) return true;
+  if (bytes_ >= std::min(max_bytes_, wanted_bytes_) || unpacked_bytes_ >= kMostDecodedBytes)
+    return true;
   return bytes_ > 0 && share_ && bytes_from_files_ >= share_->bytes();
 }
 
@@ -127,7 +129,7 @@ void FetchCollector::ReadAhead() {
 void FetchCollector::FinishFileReads() {
   for (const size_t index : std::vector<size_t>(reading_)) {
     FetchCursor& cursor = *cursors_[index];
-    if (!cursor.IsFileReadDone()) continue;
+    if (!cursor.IsFileReadDone() || bytes_ >= wanted_bytes_) continue;
     const size_t before = cursor.collected().bytes;
     const size_t room = Remaining(max_bytes_, bytes_);
     bool is_used = false;
@@ -178,7 +180,9 @@ void FetchCollector::ReadChangedPartitions() {
 }
 
 void FetchCollector::ScheduleStep() {
-  if (step_timer_ || (changed_.empty() && need_files_.empty())) return;
+  const bool has_finished_read = std::ranges::any_of(
+      reading_, [this](size_t index) { return cursors_[index]->IsFileReadDone(); });
+  if (step_timer_ || (changed_.empty() && need_files_.empty() && !has_finished_read)) return;
   step_timer_ = context_.executor.PostAt(context_.executor.clock().Now(), [this] {
     step_timer_.reset();
     CallOwner();

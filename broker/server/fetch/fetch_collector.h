@@ -49,9 +49,10 @@ class FetchCollector : private FetchCursor::Owner {
   // idle.
   void IgnoreNewRecords() { ignores_new_records_ = true; }
 
-  // The size limit of a response. A lower limit keeps the records that are collected already.
   size_t max_bytes() const { return max_bytes_; }
-  void set_max_bytes(size_t bytes) { max_bytes_ = bytes; }
+  // Makes a response count as full at this size. Running reads reserve no part of it, so that new
+  // records do not wait for them. A read that finds the response full joins the next one.
+  void set_wanted_bytes(size_t bytes) { wanted_bytes_ = bytes; }
   const FetchContext& context() const { return context_; }
   // The size of the records in the next response.
   size_t bytes() const { return bytes_; }
@@ -128,6 +129,7 @@ class FetchCollector : private FetchCursor::Owner {
   const FetchMode mode_;
   const ReadClient client_;
   size_t max_bytes_;
+  size_t wanted_bytes_ = SIZE_MAX;
   const std::function<void()> on_work_;
   // These two have the order of the request. The cursor of a removed partition is nullptr. Its
   // index is in `unused_`, and may still be in the other lists.

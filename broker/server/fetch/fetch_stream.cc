@@ -27,7 +27,7 @@ void FetchStream::Advance() {
   if (stream_->pending_bytes() > 0) return collector_->ReadAhead();
   const MonotonicTime now = context_.executor.clock().Now();
   size_->OnDrained(now);
-  collector_->set_max_bytes(size_->limit());
+  collector_->set_wanted_bytes(size_->limit());
   collector_->Step();
   if (has_sent_ ? !collector_->HasResult() : !collector_->HasSeenChanges()) return;
   size_->OnSent(collector_->bytes(), now);

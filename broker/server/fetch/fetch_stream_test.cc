@@ -54,6 +54,18 @@ class FetchStreamTest : public FetchTest {
     return message;
   }
 
+  // Opens a stream to partition 0, whose messages have grown to their full size by a large batch of
+  // partition 1.
+  void OpenAtFullSize() {
+    Append(0, 0);
+    Append(1, 1, {.value_bytes = 900'000});
+    Open(RequestFor(2));
+    for (int i = 0; i < 3; ++i) Receive();
+    earlier_reads_ = world_.reads.finished();
+  }
+  uint64_t FinishedReads() const { return world_.reads.finished() - earlier_reads_; }
+
+  uint64_t earlier_reads_ = 0;
   HeldStream* held_ = nullptr;
   std::optional<FetchStream> fetch_;
 };
@@ -83,27 +95,40 @@ TEST_F(FetchStreamTest, NewRecordsDoNotWaitForOldOnesOfAnotherPartition) {
 }
 
 TEST_F(FetchStreamTest, ReadsOneMessageAheadOfASlowClientAndDeliversEverythingOnce) {
+  OpenAtFullSize();
+  world_.reader.Pause();
   Append(0, 45, kLarge);
-  Open(RequestFor(1));
-  Receive();
+  world_.reader.Resume();
   RunMilliseconds(1000);
-  EXPECT_EQ(world_.reads.finished(), 2u);
+  EXPECT_EQ(FinishedReads(), 2u);
   for (const int64_t next : {10, 20, 30, 40, 45}) {
     EXPECT_EQ(NextOffsets(Receive()), std::vector{next});
   }
-  EXPECT_EQ(world_.reads.finished(), 5u);
+  EXPECT_EQ(FinishedReads(), 5u);
 }
 
 TEST_F(FetchStreamTest, AmongManyReadersItReadsOnlyItsShareAndNothingAhead) {
   std::deque<ReadBudget::Share> others;
   while (budget_.shares() < 99) others.emplace_back(budget_);
+  OpenAtFullSize();
+  world_.reader.Pause();
   Append(0, 10, kLarge);
-  Open(RequestFor(1));
-  Receive();
+  world_.reader.Resume();
   RunMilliseconds(1000);
-  EXPECT_EQ(world_.reads.finished(), 1u);
+  EXPECT_EQ(FinishedReads(), 1u);
   EXPECT_EQ(NextOffsets(Receive()), std::vector<int64_t>{3});
   EXPECT_EQ(NextOffsets(Receive()), std::vector<int64_t>{6});
+}
+
+TEST_F(FetchStreamTest, ASlowLinkGetsSmallMessagesAndNoReadIsRepeated) {
+  for (int i = 0; i < 3; ++i) Append(i, 2, kLarge);
+  Open(RequestFor(3));
+  Receive();
+  for (const int64_t next : {1, 1, 1, 2, 2, 2}) {
+    RunMilliseconds(1000);
+    EXPECT_EQ(NextOffsets(Receive()), std::vector{next});
+  }
+  EXPECT_EQ(FinishedReads(), 6u);
 }
 
 TEST_F(FetchStreamTest, PartitionsTakeTurnsInFullMessages) {
@@ -123,9 +148,10 @@ TEST_F(FetchStreamTest, PartitionsTakeTurnsInFullMessages) {
 }
 
 TEST_F(FetchStreamTest, RecordsThatWereReadAheadAreNotSentAfterTheLeadershipHasEnded) {
+  OpenAtFullSize();
+  world_.reader.Pause();
   Append(0, 30, kLarge);
-  Open(RequestFor(1));
-  Receive();
+  world_.reader.Resume();
   RunMilliseconds(1000);
   Resign(0);
   EXPECT_EQ(NextOffsets(Receive()), std::vector<int64_t>{10});
