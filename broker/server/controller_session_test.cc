@@ -173,11 +173,14 @@ TEST_F(ControllerSessionTest, NoErrorOfTheTransportEndsTheAttempts) {
   session_->Start();
   scheduler_.RunFor(Duration::Seconds(1));
   for (int code = 1; code <= static_cast<int>(absl::StatusCode::kUnauthenticated); ++code) {
-    c1_.session.Finish(absl::Status(static_cast<absl::StatusCode>(code), "broken by the test"));
-    // After a timeout, the broker tries the next endpoint. This leads it back.
-    controllers_.SetLearned({c1_.endpoint, c1_.endpoint});
+    // After a timeout, the broker continues with another controller.
+    for (FakeController* controller : {&c1_, &c2_, &c3_}) {
+      if (controller->endpoint != controllers_.current()) continue;
+      controller->session.Finish(
+          absl::Status(static_cast<absl::StatusCode>(code), "broken by the test"));
+    }
     scheduler_.RunFor(Duration::Seconds(5));
-    EXPECT_EQ(c1_.session.opened, code + 1);
+    EXPECT_EQ(c1_.session.opened + c2_.session.opened + c3_.session.opened, code + 1);
   }
   EXPECT_FALSE(refused_);
 }

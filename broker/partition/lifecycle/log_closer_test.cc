@@ -26,7 +26,11 @@ struct StoppingBroker {
     for (int32_t partition = 0; partition < logs; ++partition) {
       Replica& replica = world.Create(partition);
       world.AppendCommitted(replica, 1);
-      log_testing::Append(replica.log(), {});
+      // Both records use the same clock, because a jump of the clock starts a new segment.
+      const Buffer batch = log_testing::MakeBatch({});
+      const auto appended = replica.log().AppendAsLeader(batch, log_testing::HeaderOf(batch),
+                                                         LeaderEpoch(1), world.clock.WallNow());
+      EXPECT_TRUE(appended.ok()) << appended.status();
       replica.EndRole();
     }
   }

@@ -96,7 +96,7 @@ TEST_F(TopicsTest, TheLimitOfASettingGrowsWithThePartitions) {
 }
 
 TEST_F(TopicsTest, ThePartitionsOfATopicHaveAtMostFiveDigits) {
-  Send({Named("t", 1, 1)});
+  Send({WithCounts("t", 1, 1)});
   for (int count = 10'000; count <= 100'000; count += 10'000) ASSERT_EQ(Grow("t", count), v1::NONE);
   EXPECT_EQ(Grow("t", 100'001), v1::INVALID_PARTITIONS);
 }
