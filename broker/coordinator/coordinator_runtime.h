@@ -159,7 +159,8 @@ class CoordinatorRuntime : public Coordinator {
   // The records on which `deferred` is based are committed, or they have been given up.
   virtual void Execute(Deferred deferred, Now now) = 0;
   virtual void Fail(Deferred deferred, const absl::Status& why, Now now) = 0;
-  // Returns the size of a response that waits for a commit. It counts like uncommitted records.
+  // Returns the size of a response that waits for a commit. The limit for uncommitted bytes
+  // includes this size.
   virtual size_t BytesOf(const Deferred& /*deferred*/) const { return 0; }
   // Follows the calls of Execute() for a batch.
   virtual void OnCommitted(AppendTicket /*ticket*/, Now /*now*/) {}

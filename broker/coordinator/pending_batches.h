@@ -41,7 +41,8 @@ class PendingBatches {
   // Change this image only by records that you then pass to Add().
   Image& mutable_speculative() { return speculative_; }
   const std::deque<Batch>& batches() const { return batches_; }
-  // The size of the keys and values of all pending batches, and of what is deferred.
+  // The size of the keys and values of all pending batches, and of the responses that wait for
+  // them.
   size_t bytes() const { return bytes_; }
 
   AppendTicket Add(std::vector<Record> records) {

@@ -84,9 +84,9 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
     topics_.SetIsDeleted(std::move(is_deleted));
   }
 
-  // `admit` decides whether a group has the memory for new partitions. The coordinator keeps its
-  // result until it has assigned them. After an error, it removes the group's members instead.
-  // Without this call, all groups are admitted.
+  // `admit` decides whether a group has the memory for new partitions. The coordinator holds the
+  // returned reservation until it has assigned the partitions. If `admit` fails, the coordinator
+  // removes the group's members. Without this call, all groups are admitted.
   using AdmitPartitions =
       std::function<absl::StatusOr<std::shared_ptr<void>>(const std::string& group, NewPartitions)>;
   void SetAdmitPartitions(AdmitPartitions admit) { admit_partitions_ = std::move(admit); }
