@@ -10,6 +10,7 @@
 #include "broker/group/copy_rules.h"
 #include "broker/group/image.h"
 #include "broker/group/names.h"
+#include "broker/group/partition_protos.h"
 #include "broker/group/record_writer.h"
 #include "broker/group/records.h"
 #include "broker/group/rewound_offsets.h"
@@ -41,8 +42,8 @@ std::optional<StoredOffset> CopiedOffsetFor(const GroupRuntime& runtime,
   const PartitionId id = PartitionIdIn(asked);
   if (!MayCopyOffset(runtime.topics(), copy.link_id(), asked)) return std::nullopt;
   const TopicView::Named* topic = runtime.topics().Find(id.topic);
-  // The leader epochs of the source have no meaning here.
-  StoredOffset next{Offset(asked.offset()), LeaderEpoch(-1), asked.metadata(), topic->name, now};
+  StoredOffset next{Offset(asked.offset()), LeaderEpochOf(asked), asked.metadata(), topic->name,
+                    now};
   if (next.metadata.size() > runtime.config().max_offset_metadata_bytes) next.metadata.clear();
   next.restore_epoch = EpochOfLastTruncation(runtime.topics(), id);
   const StoredOffset* stored = FindStoredOffset(runtime, copy.group(), id);

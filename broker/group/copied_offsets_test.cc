@@ -36,6 +36,7 @@ class CopiedOffsetsTest : public testing::Test {
     copied.set_topic_id(topic_.ToBytes());
     copied.set_offset(offset);
     copied.set_previous(previous);
+    copied.set_leader_epoch(3);
     harness_.coordinator->CopyOffsets(++request_, request, harness_.now);
     harness_.Run();
     return harness_.Fetched(harness_.Fetch("g", {harness_.P("t", 0)}));
@@ -93,6 +94,12 @@ TEST_F(CopiedOffsetsTest, AGroupOfAPromotedTopicBelongsToThisCluster) {
         std::get<v1::CopyOffsetsResponse>(harness_.ReplyTo(request_)->response).has_other_topics(),
         is_promoted);
   }
+}
+
+TEST_F(CopiedOffsetsTest, StoresTheLeaderEpochOfTheCopy) {
+  Copy(10, 0);
+  const Reply* reply = harness_.ReplyTo(harness_.Fetch("g", {harness_.P("t", 0)}));
+  EXPECT_EQ(std::get<v1::FetchOffsetsResponse>(reply->response).offsets(0).leader_epoch(), 3);
 }
 
 }  // namespace

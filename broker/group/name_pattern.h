@@ -22,8 +22,8 @@ class NamePattern {
 
   // Returns INVALID_REGULAR_EXPRESSION if the pattern is invalid or would need too much time.
   static absl::StatusOr<NamePattern> Parse(const std::string& text);
-  // Takes a stored pattern, for which an earlier version may have had higher limits. An invalid one
-  // matches nothing.
+  // Compiles a stored pattern. Does not apply the limit, because earlier versions accepted larger
+  // patterns. An invalid pattern matches nothing.
   explicit NamePattern(const std::string& text);
 
   bool Matches(const std::string& name) const;

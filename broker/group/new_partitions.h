@@ -8,11 +8,12 @@
 
 namespace conclave::group {
 
-// What a group would gain if the coordinator adapted it to the present topics.
+// Counts the partitions that a group would get in its next rebalance.
 struct NewPartitions {
   // The partitions that the members subscribe to, but that are not assigned yet.
   size_t unassigned = 0;
-  // Those of them for which the coordinator would store an offset; see StartNewPartitionsAtZero().
+  // The new partitions for which the coordinator would store an offset; see
+  // StartNewPartitionsAtZero().
   size_t without_offset = 0;
 };
 

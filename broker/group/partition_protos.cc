@@ -54,10 +54,6 @@ PartitionSet PartitionsFromProto(const TopicView& topics, const v1::OwnedPartiti
   return partitions;
 }
 
-LeaderEpoch LeaderEpochOf(const v1::OffsetCommit& commit) {
-  return LeaderEpoch(commit.has_leader_epoch() ? commit.leader_epoch() : -1);
-}
-
 v1::CommittedOffset OffsetToProto(const TopicView& topics, const PartitionId& partition,
                                   const StoredOffset* offset) {
   v1::CommittedOffset out;

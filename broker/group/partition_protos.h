@@ -23,8 +23,11 @@ v1::OwnedPartitions PartitionsToProto(const TopicView& topics, const PartitionSe
 // Skips topics that are unknown and have no id, because no member can own their partitions.
 PartitionSet PartitionsFromProto(const TopicView& topics, const v1::OwnedPartitions& owned);
 
-// Returns -1 if the commit has no leader epoch.
-LeaderEpoch LeaderEpochOf(const v1::OffsetCommit& commit);
+// Returns -1 if a committed or copied offset has no leader epoch.
+template <class Message>
+LeaderEpoch LeaderEpochOf(const Message& offset) {
+  return LeaderEpoch(offset.has_leader_epoch() ? offset.leader_epoch() : -1);
+}
 
 // `offset` is null if the group has no offset for the partition.
 v1::CommittedOffset OffsetToProto(const TopicView& topics, const PartitionId& partition,

@@ -31,7 +31,7 @@ void LowerRewoundOffsets(GroupRuntime& runtime, const PresentMembers& members,
       continue;
     StoredOffset lowered = stored;
     lowered.offset = end;
-    lowered.leader_epoch = LeaderEpoch(-1);
+    lowered.leader_epoch = LeaderEpoch(copy.rewind().leader_epoch());
     records.push_back(RecordOfOffset(group, id, lowered));
   }
   if (records.empty()) return;

@@ -76,6 +76,7 @@ absl::Status PartitionLog::Load(const OpenOptions& options) {
   load.no_torn_writes = options.no_torn_writes;
   load.quarantine_directory = options.quarantine_directory;
   load.index_interval_bytes = options.config.index_interval_bytes;
+  load.bucket_end = options.bucket_end;
   load.progress = options.progress;
   load.can_restore = [&journaled](Offset from, uint64_t bytes) {
     return std::any_of(journaled.begin(), journaled.end(), [from, bytes](const auto* records) {

@@ -80,9 +80,10 @@ class PartitionLog {
     Offset committed;
     // True if the previous process has closed this log, or if CreateFiles() has just created it.
     bool clean_stop = false;
-    // See LoadOptions for these three fields.
+    // See LoadOptions for these four fields.
     bool no_torn_writes = false;
     std::string quarantine_directory;
+    std::optional<Offset> bucket_end;
     std::function<void(const RecoveryProgress&)> progress;
     // Memory for the batches that this process appends as the leader; see LogTail. Must outlive the
     // log. nullptr: the log keeps no batches in memory.

@@ -22,7 +22,7 @@ bool IsRegistrationInvalid(v1::ErrorCode code) {
 }
 
 // Returns true if the active controller has decided that this broker must not run. Controllers up
-// to version 0.4.0 send no cause. No transport reports their two codes.
+// to version 0.4.0 send no cause. They use two error codes that never come from the transport.
 bool IsVerdict(const absl::Status& status) {
   const v1::ErrorCode code = ErrorCodeOf(status);
   return CauseOf(status) == v1::Error::BROKER_REFUSED || code == v1::POLICY_VIOLATION ||

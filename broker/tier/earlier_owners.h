@@ -24,7 +24,7 @@ class EarlierOwners {
  private:
   const int32_t owner_;
   const Offset log_start_;
-  // The root with which a later owner than the first one has begun the tier from nothing.
+  // The first root of a restored cluster that found no earlier root, and so started an empty tier.
   std::optional<ObjectName> new_beginning_;
   // The newest root of each earlier owner.
   std::map<int32_t, ObjectName> last_roots_;

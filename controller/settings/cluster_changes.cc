@@ -97,7 +97,7 @@ void AddDeletedOffsets(const MetadataImage& image, const ConfigMap& before, cons
                    DurationWithUnit(retention.milliseconds()), " (offsets.retention.minutes)"));
 }
 
-// A broker also needs room while it lacks four times its reserve.
+// A broker also counts as short of space while its free space is below four times its reserve.
 DeletedTopicPolicy PolicyInEffect(const ConfigMap& settings) {
   DeletedTopicPolicy policy = DeletedTopicPolicy::Of(settings);
   const uint64_t reserve = WithLiveSettings(BrokerConfig(), settings).free_bytes_min;

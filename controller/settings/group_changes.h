@@ -18,7 +18,7 @@ using CheckWrite = std::function<absl::Status(const std::string& topic)>;
 // As in Kafka, the settings of a group stay until somebody unsets them, even if the group is
 // deleted. These limits keep the metadata small.
 inline constexpr size_t kMaxGroupsWithSettings = 10'000;
-// The last places are only for operators, so that no application can take all of them.
+// A part of the limit is reserved for operators, so that applications cannot use all of it.
 inline constexpr size_t kGroupsReservedForOperators = 1'000;
 inline constexpr size_t kMaxNameBytesWithSettings = 255;
 

@@ -405,7 +405,7 @@ std::optional<MonotonicTime> RaftCore::OldestWriteSince() const {
 }
 
 // A replica that has won an election with a slow disk had no faster rival, so its resignation would
-// not help. A write may wait for the sync before it, and the third sync is a margin.
+// not help. The limit allows three syncs: the previous one, the write's own, and one as a margin.
 Duration RaftCore::WriteLimit() const {
   return std::max(config_.election_timeout_max, tolerated_write_time_ * 3);
 }

@@ -8,6 +8,7 @@
 
 #include "absl/status/status.h"
 #include "broker/group/copy_rules.h"
+#include "broker/group/partition_protos.h"
 #include "broker/group/record_writer.h"
 #include "broker/group/rewound_offsets.h"
 #include "broker/group/shares/progress_writes.h"
@@ -20,7 +21,7 @@
 namespace conclave::group {
 namespace {
 
-using CopiedStarts = std::map<PartitionId, Offset>;
+using CopiedStarts = std::map<PartitionId, share::LogPosition>;
 
 CopiedStarts ChangedStarts(const GroupRuntime& runtime, const v1::CopyOffsetsRequest& copy) {
   CopiedStarts starts;
@@ -30,23 +31,24 @@ CopiedStarts ChangedStarts(const GroupRuntime& runtime, const v1::CopyOffsetsReq
     if (const StoredProgress* stored = runtime.speculative().FindProgress(copy.group(), id)) {
       const int64_t start = stored->progress().start_offset().value();
       const bool may_lower = asked.has_previous() && asked.previous() == start;
-      const bool is_same = asked.offset() == start && stored->progress().pages.empty() &&
-                           stored->origin().initial_partitions == 0;
+      const bool is_same =
+          asked.offset() == start && stored->progress().end.epoch >= LeaderEpochOf(asked) &&
+          stored->progress().pages.empty() && stored->origin().initial_partitions == 0;
       if (stored->origin().moved_from_link == copy.link_id() ||
           (asked.offset() < start && !may_lower) || is_same)
         continue;
     }
-    starts[id] = Offset(asked.offset());
+    starts[id] = {Offset(asked.offset()), LeaderEpochOf(asked)};
   }
   return starts;
 }
 
 void PutCopiedStart(RecordWriter& writer, const TopicView& topics, const std::string& group,
-                    const PartitionId& id, Offset start) {
+                    const PartitionId& id, share::LogPosition start) {
   const StoredProgress* stored = writer.image().FindProgress(group, id);
   // After a take-over, the source has dealt with the records that were unfinished here.
   share::Progress progress = stored == nullptr ? share::Progress() : stored->Head();
-  share::ResetProgress(progress, {start, LeaderEpoch(-1)});
+  share::ResetProgress(progress, start);
   // Each partition without a copied offset counts as new, so the group skips none of its records.
   PutProgress(writer, group, id, std::move(progress),
               {.initial_partitions = 0, .restore_epoch = EpochOfLastTruncation(topics, id)});

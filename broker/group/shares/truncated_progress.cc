@@ -16,10 +16,10 @@
 namespace conclave::group {
 namespace {
 
-void CutProgressAt(Offset end, share::Progress& progress) {
+void CutProgressAt(Offset end, LeaderEpoch epoch, share::Progress& progress) {
   progress.claim = share::ClaimId();
   if (progress.end.offset <= end) return;
-  progress.end = {end, LeaderEpoch(-1)};
+  progress.end = {end, epoch};
   for (auto& [number, page] : progress.pages) {
     for (share::StoredRange& range : page) range.offsets.end = std::min(range.offsets.end, end);
     std::erase_if(page, [](const share::StoredRange& range) { return range.offsets.empty(); });
@@ -38,7 +38,8 @@ void CutTruncatedProgress(GroupRuntime& runtime, const std::string& group, const
   share::Progress progress = stored->progress();
   const auto restored = runtime.topics().FindRestoredEnd(id);
   if (restored && adapted < restored->restore_epoch) {
-    CutProgressAt(restored->offset, progress);
+    // The bucket has all earlier records, so no election can truncate them.
+    CutProgressAt(restored->offset, LeaderEpoch(-1), progress);
     // The leader epochs of the old cluster must not fence the leaders of this one.
     progress.leader_epoch = LeaderEpoch(-1);
   }
@@ -46,7 +47,7 @@ void CutTruncatedProgress(GroupRuntime& runtime, const std::string& group, const
   const auto& copy = runtime.topics().links().CopyOf(id);
   if (std::max(adapted, progress.leader_epoch).value() < copy.rewind().leader_epoch())
     CutProgressAt(Offset(std::max<int64_t>({copy.rewind().offset(), copy.begin_offset(), 0})),
-                  progress);
+                  LeaderEpoch(copy.rewind().leader_epoch()), progress);
   if (progress.end != stored->progress().end) {
     runtime.Log(absl::StrCat("group ", group, ": lowered the progress in partition ", ToString(id),
                              " from ", stored->progress().end.offset.value(), " to ",

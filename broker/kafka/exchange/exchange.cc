@@ -8,7 +8,8 @@
 namespace conclave::kafka {
 
 absl::Status ConnectionState::CountMemory() {
-  // Only whole steps count. The limit for the number of connections covers the rest.
+  // The size is rounded down. The limit for the number of connections bounds the memory that is not
+  // counted.
   constexpr size_t kStepBytes = 32 << 10;
   const size_t bytes = share_session_bytes + first_batches.EstimatedBytes() +
                        refused_batches.EstimatedBytes() + used_partitions.EstimatedBytes();

@@ -54,7 +54,7 @@ struct ConnectionState {
   UsedPartitions used_partitions;
   // The id and the epoch of the last producer whose commit has found no open transaction.
   std::pair<int64_t, int32_t> early_commit = {-1, -1};
-  // Only a connection with large tables has this.
+  // The account is created only when the tables of the connection become large.
   std::optional<SessionAccount> memory;
 };
 

@@ -20,7 +20,8 @@ struct AclScope {
 
   std::set<AclResource> resources;
   // A source can claim any name by committing an offset. So the link changes no ACLs of the groups
-  // that applications of this cluster use. These have moved, or have other offsets here.
+  // that applications of this cluster use. Such a group has moved to this cluster, or has offsets
+  // that the link has not copied.
   std::set<std::string> moved_groups;
   std::set<std::string> groups_with_other_offsets;
   // The link allows nothing new in the groups for which an operator has created an ACL here.

@@ -35,6 +35,7 @@ struct OffsetRound {
         copy->second.agreed_source_epoch() < leader->epoch)
       return offset;
     offset.set_offset(std::min(commit.offset, copy->second.copied_end()));
+    offset.set_leader_epoch(copy->second.leader_epoch());
     if (offset.offset() == commit.offset && commit.metadata.size() <= kMaxOffsetMetadataBytes)
       offset.set_metadata(commit.metadata);
     if (previous.contains(group) && previous.at(group).positions.contains(key)) {

@@ -369,6 +369,10 @@ absl::Status Loader::CheckStart() {
   }
   const Offset first = *bases_.begin();
   if (first > start && gives_up()) {
+    if (options_.bucket_end && first > *options_.bucket_end) {
+      RETURN_IF_ERROR(DropFrom(bases_.cbegin()));
+      return BeginAt(start);
+    }
     LOG(WARNING) << directory_ << ": the log now starts at offset " << first << " instead of "
                  << start << "; the missing records are lost";
     log_.start = first;

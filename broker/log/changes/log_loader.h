@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -51,6 +52,10 @@ struct LoadOptions {
   // is still an error, so lower it to the first missing offset. If this is empty, all damage is an
   // error.
   std::string quarantine_directory;
+  // The end of the partition's records in the bucket, if it has any. If missing segments leave a
+  // gap after this offset, all later segments go to `quarantine_directory`. A partition cannot have
+  // a gap, so keeping them would cost all records in the bucket.
+  std::optional<Offset> bucket_end;
   int64_t index_interval_bytes = 4096;
   // Returns true if the caller can append all records from this offset on again, with at least this
   // many bytes. Invalid bytes at the end of the log are then removed instead of reported. May be

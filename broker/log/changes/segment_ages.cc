@@ -34,7 +34,8 @@ bool IsPlausibleTimestamp(int64_t timestamp_ms, WallTime now) {
 
 bool IsNewestSegmentAged(const LogFiles& log, WallTime now) {
   const auto first = log.active().first_timestamp_ms();
-  if (!first) return false;
+  // The replay of the journal has no time, and ends no segment because of its age.
+  if (!first || now == WallTime()) return false;
   const int64_t since = log.active_since ? log.active_since->unix_millis() : *first;
   // A wrong timestamp or a corrected clock can put the beginning far into the future. The age is
   // unknown then, and the segment ends, because it might otherwise stay open for years.

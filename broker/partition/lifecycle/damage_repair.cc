@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "broker/log/segments/log_damage.h"
 #include "common/base/error/error.h"
+#include "common/data/metadata/partition_tier.h"
 
 namespace conclave::broker {
 
@@ -84,14 +85,16 @@ std::optional<FileWorkQueue::Job> DamageRepair::BeginOpening(const PartitionId& 
     return std::nullopt;
   }
   const DamagedLog accepted = *damaged;
+  auto open = parts_.opener.OptionsFor(id, ReplicaOpener::Origin::kLossAccepted);
+  if (const PartitionTier tier{.pointer = image_.bucket().PointerOf(id)}; tier.HasRecords())
+    open.bucket_end = tier.end();
   const auto opened = std::make_shared<ReplicaOpener::OpenedLog>();
-  return FileWorkQueue::Job{
-      [data = parts_.directory, fs = &parts_.fs, directory = accepted.directory, opened,
-       open = parts_.opener.OptionsFor(id, ReplicaOpener::Origin::kLossAccepted)]() mutable {
-        open.quarantine_directory = data->PathForLostSegments(open.id);
-        *opened = log::PartitionLog::Open(*fs, directory, std::move(open));
-      },
-      [this, accepted, opened] { OnOpened(accepted, std::move(*opened)); }};
+  return FileWorkQueue::Job{[data = parts_.directory, fs = &parts_.fs,
+                             directory = accepted.directory, opened, open]() mutable {
+                              open.quarantine_directory = data->PathForLostSegments(open.id);
+                              *opened = log::PartitionLog::Open(*fs, directory, std::move(open));
+                            },
+                            [this, accepted, opened] { OnOpened(accepted, std::move(*opened)); }};
 }
 
 void DamageRepair::OnOpened(const DamagedLog& accepted, ReplicaOpener::OpenedLog log) {

@@ -82,7 +82,8 @@ LogRemover::Fate PartitionRemover::FateOfDeleted(const PartitionId& id, bool is_
   if (image_.position().index == LogIndex()) return Fate::kWait;
   if (needs_room_ && image_.purged_topics().Contains(id.topic)) return Fate::kDelete;
   const Partition* partition = image_.FindPartition(id);
-  // A recovery of the quorum may have lost the partition. A full list may have dropped its topic.
+  // A recovery of the quorum may have lost the partition. Or the list of purged topics may be full,
+  // and no longer name its topic.
   const PurgedTopics& purged = image_.purged_topics();
   if (partition == nullptr && !purged.Contains(id.topic) &&
       purged.in_order().size() < PurgedTopics::kMaxRemembered)

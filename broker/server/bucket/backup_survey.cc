@@ -31,8 +31,8 @@ struct SearchedPartition {
   v1::RestoredPartition* result;
 };
 
-// The first upload may have ended before it stored its root. A later one proves that there was a
-// root.
+// The first upload may have ended before it stored its root. An object of a later upload proves
+// that a root has existed.
 Future<absl::Status> CheckRootless(bucket::BucketClient& client, SearchedPartition partition) {
   CO_ASSIGN_OR_RETURN(const auto names,
                       co_await tier::ListNames(client, partition.id, tier::ObjectKind::kRecords));

@@ -71,9 +71,9 @@ class CoordinatorHost : private ReplicaWatcher,
   LeaderEpoch epoch() const { return epoch_; }
   coordinator::Now Now() const;
 
-  // Runs `call` if the key has room for `growth`; see StateLedger::Admit(). `call` takes the
-  // Admission, and must keep it until its request is answered. Every request that can add state
-  // must pass here.
+  // Runs `call` if the owner of the group or transactional id has memory for `growth`; see
+  // StateLedger::Admit(). `call` takes the Admission, and must keep it until its request is
+  // answered. Every request that can add state must use this method.
   template <class Call>
   absl::Status RunWithinBudget(const std::string& key, const std::string& user, StateSize growth,
                                const Call& call) {

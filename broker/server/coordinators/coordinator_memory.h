@@ -24,14 +24,14 @@ struct StateSize {
 };
 
 // The memory of all coordinators of a broker. It has two budgets, so that a user with too many old
-// groups can still run the existing ones. The empty name owns all state without a known owner.
-// Thread-safe.
+// groups can still run the existing ones. State without a known owner counts for the empty user
+// name. Thread-safe.
 struct CoordinatorMemory {
   static constexpr char kStoredSetting[] = "coordinator.stored.bytes";
   static constexpr char kActiveSetting[] = "coordinator.active.bytes";
 
   // Returns POLICY_VIOLATION if `owner` has no room for the stored part. Returns OVERLOADED for the
-  // active part, because that room returns by itself.
+  // active part, because that memory becomes free when members leave or transactions end.
   absl::Status Admit(const std::string& owner, StateSize growth);
   void Resize(const std::string& owner, StateSize before, StateSize after);
   // Warns of each budget that is nearly full. `broker` must have its id already.

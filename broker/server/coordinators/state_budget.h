@@ -11,29 +11,30 @@
 
 namespace conclave::broker {
 
-// Divides the memory for state that outlives its requests (docs/decisions/0090). An owner may grow
-// only while it has less than what is still free.
+// Divides the memory for state that outlives its requests (docs/decisions/0090). A user may add
+// state only while it uses less memory than is still free.
 //
-// Unlike a request, such state can arrive without admission, as when a coordinator loads it. Each
-// owner therefore counts with at most half of the limit, so that it cannot lock out the others.
-// Thread-safe.
+// Unlike a request, such state can arrive without admission, as when a coordinator loads it. The
+// budget therefore counts at most half of the limit for one owner, so that this owner cannot lock
+// out the others. Thread-safe.
 class StateBudget {
  public:
   struct Usage {
     size_t limit_bytes = 0;
     size_t used_bytes = 0;
     uint64_t refusals = 0;
-    // The owner that has the most. It is the first one to be refused.
+    // The owner that uses the most memory. The budget refuses this owner first.
     std::string largest_owner = {};
     size_t largest_bytes = 0;
-    // True if that owner cannot grow by a quarter.
+    // True if the budget would refuse 25 % more state for that owner.
     bool is_nearly_full = false;
   };
 
   explicit StateBudget(size_t limit_bytes) : limit_(limit_bytes) {}
 
   void SetLimit(size_t bytes);
-  // Returns true if the owner may grow by `bytes`, which it always may by 0. Reserves nothing.
+  // Returns true if the owner may add `bytes` of state. Adding 0 bytes is always allowed. Reserves
+  // nothing.
   bool Admit(const std::string& owner, size_t bytes);
   // Reports that a part of the owner's state has changed its size.
   void Resize(const std::string& owner, size_t before, size_t after);
@@ -45,7 +46,7 @@ class StateBudget {
 
   mutable Mutex mutex_;
   size_t limit_ ABSL_GUARDED_BY(mutex_);
-  // No value is 0.
+  // An owner without state has no entry.
   std::map<std::string, size_t> owners_ ABSL_GUARDED_BY(mutex_);
   // The sum of Capped() over all owners.
   size_t counted_ ABSL_GUARDED_BY(mutex_) = 0;

@@ -23,8 +23,8 @@ class StateLedger {
  public:
   // Returns the present size of a key; zero if it does not exist.
   using SizeOf = std::function<StateSize(const std::string& key)>;
-  // Keeps the owner of a key until a request is answered, because the request may create the key
-  // only then. Its end measures the key. It may outlive the ledger.
+  // Remembers the owner of a key while a request runs, because the key may not exist yet. The
+  // destructor measures the size of the key's state. It may outlive the ledger.
   using Admission = std::shared_ptr<void>;
 
   // `memory` must outlive this object.

@@ -50,8 +50,9 @@ class FetchCollector : private FetchCursor::Owner {
   void IgnoreNewRecords() { ignores_new_records_ = true; }
 
   size_t max_bytes() const { return max_bytes_; }
-  // Makes a response count as full at this size. Running reads reserve no part of it, so that new
-  // records do not wait for them. A read that finds the response full joins the next one.
+  // Limits the size of a response, in bytes. Disk reads in progress reserve no space, so new
+  // records do not wait for them. If the response is full when a read ends, its records go into the
+  // next response.
   void set_wanted_bytes(size_t bytes) { wanted_bytes_ = bytes; }
   const FetchContext& context() const { return context_; }
   // The size of the records in the next response.

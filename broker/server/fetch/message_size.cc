@@ -8,8 +8,7 @@ namespace {
 
 // This size crosses a link of 1 Mbit/s in half a second.
 constexpr size_t kFirstMessageBytes = 64 << 10;
-// The limit grows after a message that was faster than the first time, and shrinks after one that
-// was slower than the second.
+// The limit grows after a fast message, and shrinks after a slow one.
 constexpr Duration kFastMessage = Duration::Milliseconds(500);
 constexpr Duration kSlowMessage = Duration::Seconds(2);
 

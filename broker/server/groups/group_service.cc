@@ -387,7 +387,7 @@ void GroupService::DescribeGroups(const FairBudget& budget,
   FutureGroup<v1::GroupDescription> descriptions;
   const GroupPermissions topics(replicas_.image(), caller.guard);
   std::set<std::string> named;
-  // Each description counts while it waits for the others.
+  // The memory of each description is reserved until all descriptions are ready.
   const auto memory = std::make_shared<std::vector<FairBudget::Reservation>>();
   RequestAccount account(budget, caller);
   for (const std::string& name : request.groups()) {

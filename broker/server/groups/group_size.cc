@@ -22,8 +22,8 @@ constexpr size_t kEntryBytes = 64;
 constexpr size_t kClassicCopies = kStateCopies + 1;
 // Metadata up to this size may replace any other, because some clients vary its length.
 constexpr size_t kFreeMetadataBytes = 64;
-// RE2 keeps a cache for each pattern. An instruction counts with much more than its memory, because
-// it takes time for each new topic.
+// RE2 keeps a cache for each pattern. The size of an instruction is set far too high on purpose.
+// That limits the time for matching each new topic.
 constexpr size_t kPatternBytes = 128 << 10;
 constexpr size_t kInstructionBytes = 2 << 10;
 

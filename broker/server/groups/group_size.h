@@ -57,7 +57,7 @@ class GroupSize {
   size_t StoredBytes() const;
   size_t MemberBytes() const;
   size_t ClassicBytes() const;
-  // Adds the group itself if `growth` creates it.
+  // Adds the size of an empty group to `growth` if the request creates the group.
   StateSize WithGroup(StateSize growth) const;
   StateSize GrowthBySubscription(const std::string& member, const Names& topics,
                                  const std::string& pattern) const;

@@ -20,8 +20,8 @@ void DecompressionLimiter::Charge(const std::string& user, size_t bytes, Duratio
   const double excess = took.seconds() - kOrdinarySecondsOfBatch -
                         kOrdinarySecondsOfByte * static_cast<double>(bytes);
   if (excess <= 0) return;
-  // One long check alone causes no refusal, because the whole process may have been paused. It
-  // counts as one burst, and the rest of its time does not refill the bucket.
+  // One long check alone causes no refusal, because the whole process may have been paused. The
+  // limiter charges at most one burst for it, and adds no tokens for the rest of its time.
   const double refilled = kRate.per_second * std::max(excess - kRate.burst, 0.0);
   buckets_.Take(user, kRate, refilled, now - took);
   buckets_.Take(user, kRate, std::min(excess, kRate.burst), now);

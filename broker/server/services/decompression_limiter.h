@@ -20,7 +20,7 @@ class DecompressionLimiter {
   void Charge(const std::string& user, size_t bytes, Duration took, MonotonicTime now);
 
  private:
-  // A token is one second.
+  // A token stands for one second of decompression.
   static constexpr security::RateBuckets<std::string>::Rate kRate{.per_second = 0.5, .burst = 1};
 
   security::RateBuckets<std::string> buckets_;

@@ -30,8 +30,8 @@ class ShareHosts {
   explicit ShareHosts(ShareContext& context) : context_(context), sender_(context) {}
 
   const ShareContext& context() const { return context_; }
-  // Returns the host for a new member, and starts it if necessary. A new host counts in `account`
-  // until it ends. Errors: those of FindLeader(), and OVERLOADED.
+  // Returns the host for a new member, and starts it if necessary. The memory of a new host is
+  // charged to `account` until the host ends. Errors: those of FindLeader(), and OVERLOADED.
   absl::StatusOr<ShareHost*> Open(const v1::ShareSessionOptions& options, const PartitionId& id,
                                   SessionAccount& account);
   void OnMetadata();

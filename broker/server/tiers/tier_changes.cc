@@ -84,7 +84,8 @@ Future<TierChanges::Result> TierChanges::Replace(Offset start, Offset end, bool 
                       }));
   if (generation != pointer_.generation()) co_return generation;
   for (Offset from = start; from < end;) {
-    // The last object takes all that is stable now, or compaction could stay ahead for ever.
+    // The upload reads up to the current last stable offset. Otherwise it might never catch up with
+    // compaction.
     CO_ASSIGN_OR_RETURN(replica, leader_.Get());
     CO_ASSIGN_OR_RETURN(Object object, co_await ReadObject(from, replica->last_stable_offset()));
     // A value may have been read before compaction removed it, and its tombstone afterwards.

@@ -38,8 +38,8 @@ class TierChanges {
   // `log` is the state of the log for which the step was planned.
   Future<Result> Run(TierStep step, LogFacts log);
 
-  // The records that Run() has read may lack values whose successors lie below this offset. A
-  // backup has all their keys only if it reaches the offset.
+  // Compaction may have removed records that Run() would have read, because newer records below
+  // this offset replace them. A backup has all keys only if it reaches this offset.
   Offset compacted_end() const { return compacted_end_; }
 
  private:

@@ -10,8 +10,9 @@
 namespace conclave::broker {
 
 // Decides for one leadership how a partition leaves the bucket (remote.log.delete.on.disable).
-// Only a leader that sees the setting change deletes records, and only once. Later, a short disk
-// may be that of a new replica or of a restored cluster. Not thread-safe.
+// Only a leader that sees the setting change deletes records, and only once. A later leader cannot
+// tell why a disk lacks old records: the replica may be new, or the cluster may have been restored.
+// Not thread-safe.
 class TierExit {
  public:
   // `kept_starts` has Replica::kept_start() of all replicas. It is empty unless all are known.
@@ -27,9 +28,10 @@ class TierExit {
     }
   }
 
-  // No disk had the records below this offset at the switch, so the tier must give them up.
+  // No disk had the records below this offset when tiering was switched off, so the leader deletes
+  // them in the bucket.
   Offset log_start() const { return log_start_; }
-  // Returns true if the topic is switched off, and each disk keeps the records from `offset` on.
+  // Returns true if tiering is switched off, and each disk keeps the records from `offset` on.
   bool DoAllDisksKeep(Offset offset) const { return common_start_ && *common_start_ <= offset; }
 
  private:

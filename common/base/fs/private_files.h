@@ -8,10 +8,11 @@ namespace conclave {
 // These functions protect records and the hashes of passwords from the accounts of a machine that
 // are neither the owner of the files nor in their group.
 
-// Removes their access to `directory`. Logs a warning if they keep it.
+// Removes the permissions of other accounts from `directory`. Logs a warning if that fails.
 void CloseToOthers(const std::string& directory);
 
-// Denies them all files and directories that this process creates from now on.
+// Sets the umask, so that other accounts cannot use the files and directories that this process
+// creates from now on.
 void CloseNewFilesToOthers();
 
 }  // namespace conclave

@@ -70,7 +70,8 @@ class AnyMessage {
   const std::vector<Buffer>& payloads() const { return payloads_; }
   // Returns the size of the message and its payloads, in bytes.
   size_t ByteSize() const;
-  // The reservation with which a response counts for its client; may be nullptr. Copies share it.
+  // The memory that is reserved for a response in its client's share; may be nullptr. Copies share
+  // it.
   const std::shared_ptr<void>& memory() const { return memory_; }
   void set_memory(std::shared_ptr<void> memory) { memory_ = std::move(memory); }
   // Access the field `cluster_id`, which the message must have.

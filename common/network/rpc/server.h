@@ -186,7 +186,7 @@ class MethodTable {
     Executor* executor = nullptr;
     std::shared_ptr<const MethodRule> rule;
     std::function<AdmittedAcceptor(const Listener&)> make_acceptor;
-    // Is nullptr if calls start at once.
+    // The queue is nullptr if calls start at once.
     std::shared_ptr<RequestQueue> queue = nullptr;
   };
 

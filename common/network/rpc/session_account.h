@@ -18,8 +18,8 @@ class SessionAccount {
  public:
   SessionAccount(const FairBudget& budget, const RequestContext& client);
 
-  // Sets the bytes that count until this object is destroyed. Only growth can fail; the old size
-  // then stays.
+  // Sets the number of reserved bytes. The destructor releases them. Only growth can fail; the old
+  // size then stays.
   absl::Status Resize(size_t bytes);
   size_t size() const { return size_; }
   // Reserves memory for a part that has its own lifetime.

@@ -9,7 +9,7 @@ namespace {
 constexpr Duration kTimeToArrive = Duration::Milliseconds(1500);
 // A running broker asks some controller more often than this, even if its attempts time out.
 constexpr Duration kBrokerMemory = Duration::Seconds(15);
-// The successor may miss other brokers. This pause keeps the controllers from taking turns.
+// Other brokers may be unable to reach the next controller. This pause prevents constant handovers.
 constexpr Duration kPauseBetweenHandOvers = Duration::Seconds(600);
 
 }  // namespace

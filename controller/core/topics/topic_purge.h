@@ -21,8 +21,8 @@ inline bool MayPurgeAll(const std::string&) { return true; }
 // `reason` must be empty below kUndeleteLevel.
 v1::MetadataRecord PurgeRecord(TopicId id, const std::string& reason);
 
-// Returns a broker that needs the room of one of the topic's replicas, if there is one. A topic
-// with records in the bucket never counts, because its purge would delete those, too.
+// Returns a broker that needs the disk space of one of the topic's replicas, if there is one. A
+// topic with records in the bucket never counts, because its purge would delete those, too.
 std::optional<BrokerId> FindBrokerNeedingRoom(const MetadataImage& image, const Topic& topic,
                                               const ReplicaReports& reports);
 

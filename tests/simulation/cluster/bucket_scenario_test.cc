@@ -3,6 +3,7 @@
 #include <string>
 
 #include "absl/status/status.h"
+#include "broker/log/segments/segment.h"
 #include "broker/partition/replica/partition_reader.h"
 #include "common/base/random/random.h"
 #include "common/base/types/ids.h"
@@ -153,6 +154,29 @@ class BucketScenario : public Scenario {
 
   int sent_ = 0;
 };
+
+TEST_P(BucketScenario, AnElectedLogWithAGapAfterTheTierDoesNotDeleteTheTier) {
+  SendSome();
+  ASSERT_TRUE(cluster_.RunUntil(kTimeout * 4, [this] { return IsOnlyInBucket(); }));
+  const Offset uploaded(PointerOf("t").end());
+  StopStore();
+  for (int i = 0; i < 5; ++i) SendSome();
+  cluster_.RunFor(kTimeout);
+  cluster_.ExcuseLoss("t", 0);
+  for (const int node : Others(-1)) {
+    plane().Crash(node);
+    ASSERT_EQ(plane().DiskOf(node).RemoveFile(log::SegmentPath("data/t-0", uploaded, ".log")),
+              absl::OkStatus());
+  }
+  plane().bucket().SetFilter(nullptr);
+  for (const int node : Others(-1)) plane().Start(node);
+  cluster_.RunFor(kTimeout);
+  ASSERT_EQ(cluster_.ElectUncleanly("t", 0), "");
+  cluster_.RunFor(kTimeout);
+  EXPECT_EQ(cluster_.WhyNotWhole("t"), "");
+  EXPECT_EQ(PointerOf("t").log_start(), 0);
+  EXPECT_EQ(cluster_.EndOf("t", 0), uploaded);
+}
 
 TEST_P(BucketScenario, NoRecordIsLostWhileBrokersControllersAndTheStoreFail) {
   plane().bucket().SetFaults({.throttled = 0.05,

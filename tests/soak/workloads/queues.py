@@ -70,5 +70,5 @@ def run(episode):
     soak.repeat("config", "set", "--group", group, *(f"{key}={value}" for key, value in settings.items()))
     _work_and_check(episode, group, dead)
     if not episode.has_failed:
-        soak.repeat("config", "unset", "--group", group, *settings)
+        soak.repeat("config", "unset", "--group", group, "--allow-deletion", *settings)
         soak.repeat("topic", "delete", dead, "--purge", done_if="UNKNOWN_TOPIC")

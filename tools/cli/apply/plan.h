@@ -83,8 +83,8 @@ class Plan {
   std::set<std::string> risks_of_defaults_;
 };
 
-// Returns the error for a change that only a file needs --allow-deletion for, because a file can be
-// outdated or lack a line. `effect` continues the sentence "the file".
+// Returns the error for a change that needs --allow-deletion only in `apply`, because its file can
+// be outdated or lack a line. `effect` continues the sentence "the file".
 absl::Status NeedsAllowDeletion(const std::string& effect);
 
 }  // namespace conclave::tools

@@ -20,6 +20,8 @@ class RangeReader {
   struct Bounds {
     Offset begin;
     Offset end;
+    // The epoch of the leader that has reported the bounds.
+    LeaderEpoch leader_epoch{-1};
   };
 
   RangeReader(const ClusterAccess& access, Duration timeout);
@@ -27,6 +29,9 @@ class RangeReader {
   DataSession::Indexes Partitions(const std::string& topic) { return session_.Partitions(topic); }
   // Returns the bounds that the log had at the first call for this partition.
   absl::StatusOr<Bounds> BoundsOf(const client::TopicPartition& partition);
+  // Returns a stored position, or a lower offset if the log was truncated below it after `epoch`.
+  absl::StatusOr<Offset> CheckPosition(const client::TopicPartition& partition, Offset position,
+                                       LeaderEpoch epoch);
   // Returns the records that exist in a range within BoundsOf().
   absl::StatusOr<std::vector<v1::Record>> Read(const client::TopicPartition& partition,
                                                Bounds range);

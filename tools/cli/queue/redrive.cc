@@ -74,8 +74,11 @@ absl::StatusOr<Redrive::Ranges> Redrive::FindUnsentRanges() {
   RETURN_IF_ERROR(group.status());
   for (const v1::CommittedOffset& done : group->offsets()) {
     const auto range = ranges.find({done.topic(), PartitionIndex(done.partition())});
-    if (range != ranges.end())
-      range->second.begin = std::max(range->second.begin, Offset(done.offset()));
+    if (range == ranges.end()) continue;
+    const LeaderEpoch epoch(done.has_leader_epoch() ? done.leader_epoch() : -1);
+    ASSIGN_OR_RETURN(const Offset next,
+                     letters_.CheckPosition(range->first, Offset(done.offset()), epoch));
+    range->second.begin = std::max(range->second.begin, next);
   }
   return ranges;
 }
@@ -178,7 +181,8 @@ absl::Status Redrive::StoreProgress(const client::TopicPartition& partition, Off
   offset.set_topic(partition.topic);
   offset.set_partition(partition.partition.value());
   offset.set_offset(next.value());
-  offset.set_leader_epoch(-1);
+  ASSIGN_OR_RETURN(const auto log, letters_.BoundsOf(partition));
+  offset.set_leader_epoch(log.leader_epoch.value());
   ASSIGN_OR_RETURN(const auto response, admin_.SetOffsets(options_.progress_group, {offset}));
   return FirstErrorOf(response.offsets());
 }
