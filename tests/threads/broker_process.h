@@ -30,6 +30,7 @@ class BrokerProcess {
         executor_(clock, {.name = "broker"}),
         syncs_(2) {
     BrokerConfig config;
+    config.initial_rebalance_delay = Duration::Milliseconds(500);
     config.broker_id = BrokerId(id);
     config.listener = *ParseEndpoint(BrokerEndpoint(id));
     for (int c = 1; c <= 3; ++c) {

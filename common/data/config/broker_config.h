@@ -100,7 +100,7 @@ struct BrokerConfig {
   uint64_t compaction_bytes_per_second = 0;
   // How long a group without members keeps its committed offsets.
   Duration offsets_retention = Duration::Seconds(7 * 24 * 3600);
-  Duration initial_rebalance_delay = Duration::Milliseconds(500);
+  Duration initial_rebalance_delay = Duration::Seconds(3);
   Duration transaction_max_timeout = Duration::Seconds(15 * 60);
   Duration transactional_id_expiration = Duration::Seconds(7 * 24 * 3600);
   // How long the replicas remember an idle producer, and how many they remember together.

@@ -35,6 +35,8 @@ inline constexpr FeatureLevel kRoleLevel = 4;
 inline constexpr FeatureLevel kShareLevel = 5;
 // This level stores which user owns a group or a transactional id.
 inline constexpr FeatureLevel kOwnerLevel = 6;
+// From this level on, a running move follows changes of Kafka's throttle settings.
+inline constexpr FeatureLevel kLiveThrottleLevel = 6;
 // Only programs that are built for tests support this level. It includes all real ones.
 inline constexpr FeatureLevel kTestLevel = 1000;
 

@@ -89,11 +89,13 @@ void FillMove(const PartitionMove& move, v1::PartitionMove& proto) {
   for (const BrokerId broker : move.previous) proto.add_previous(broker.value());
   proto.set_was_placed_by_hand(move.was_placed_by_hand);
   if (move.future) FillReplica(*move.future, *proto.mutable_future());
+  proto.set_follows_kafka_throttle(move.follows_kafka_throttle);
 }
 
 absl::StatusOr<PartitionMove> ReadMove(const v1::PartitionMove& proto) {
   PartitionMove move{proto.reason(), proto.bytes_per_second(), Typed(proto.previous()),
                      proto.was_placed_by_hand()};
+  move.follows_kafka_throttle = proto.follows_kafka_throttle();
   if (proto.has_future()) {
     ASSIGN_OR_RETURN(move.future, ReadReplica(proto.future()));
   }

@@ -50,6 +50,7 @@ struct PartitionMove {
   std::vector<BrokerId> previous = {};
   bool was_placed_by_hand = false;
   std::optional<PartitionReplica> future = {};
+  bool follows_kafka_throttle = false;
 
   friend bool operator==(const PartitionMove&, const PartitionMove&) = default;
 };

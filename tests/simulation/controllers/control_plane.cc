@@ -74,6 +74,7 @@ BrokerConfig ConfigOfBroker(int node, const ControlPlane::Options& options) {
   if (options.racks > 0) config.rack = ControlPlane::RackName(node % options.racks);
   config.listener = EndpointOf(node);
   config.heartbeat_interval = Duration::Milliseconds(500);
+  config.initial_rebalance_delay = Duration::Milliseconds(500);
   config.replica_lag_time_max = options.replica_lag_time_max;
   config.file_delete_delay = Duration::Seconds(60);
   config.retention_check_interval = options.retention_check_interval;
