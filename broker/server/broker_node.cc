@@ -27,6 +27,7 @@
 #include "common/network/rpc/metadata_methods.h"
 #include "common/network/rpc/produce_payloads.h"
 #include "common/network/rpc/replication_payloads.h"
+#include "common/node/probe/node_probe.h"
 #include "common/security/clients/client_listing.h"
 
 namespace conclave::broker {
@@ -230,6 +231,7 @@ void BrokerNode::AddMethods(MethodTable& table) {
   producer_ids_.AddMethods(table);
   bucket_.AddMethods(table);
   links_->AddMethods(table);
+  AddProbeMethod(table, environment_.transport, executor_);
   table.Unary(replication_methods::kPrepareHandover, executor_,
               [this](const v1::PrepareHandoverRequest& request, const RequestContext&,
                      Responder<v1::PrepareHandoverResponse> respond) {

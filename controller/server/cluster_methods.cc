@@ -1,6 +1,7 @@
 #include "controller/server/cluster_methods.h"
 
 #include <algorithm>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -20,6 +21,7 @@
 #include "controller/core/placement/rack_rule.h"
 #include "controller/link/link_status.h"
 #include "controller/security/security_health.h"
+#include "controller/server/connection_survey.h"
 #include "controller/server/method_registrar.h"
 #include "controller/server/quorum_requests.h"
 #include "controller/server/survey.h"
@@ -52,20 +54,38 @@ v1::GetHealthResponse HealthFrom(LeaderRole& leader, Duration silence, const Bro
 }
 
 void GetHealth(LeaderRole& leader, Duration silence, Responder<v1::GetHealthResponse> respond) {
-  // Both surveys run at the same time, because each may have to wait for a dead machine.
-  const Future<BrokerAnswers>::Promise fenced;
-  AskFencedBrokers(leader.core().committed(), leader.transport(), leader.executor(),
-                   [fenced](BrokerAnswers answers) { fenced.Set(std::move(answers)); });
-  const auto finish = [&leader, silence, respond, fenced](const BrokerAnswers& brokers,
-                                                          const ControllerAnswers& controllers) {
-    fenced.future().Then([&leader, silence, respond = respond, brokers,
-                          controllers](const BrokerAnswers& answers) mutable {
-      if (!leader.core().active()) return respond(leader.NotController());
-      respond(HealthFrom(leader, silence, brokers, answers, controllers));
-    });
+  struct Surveys {
+    BrokerAnswers brokers;
+    BrokerAnswers fenced;
+    ControllerAnswers controllers;
+    std::vector<v1::HealthFinding> connections;
+    int running = 3;
   };
-  AskAllNodes(leader.core().committed(), leader.DescribeQuorum(), leader.transport(),
-              leader.executor(), finish);
+  const auto all = std::make_shared<Surveys>();
+  auto finish_one = [&leader, silence, respond, all]() mutable {
+    if (--all->running > 0) return;
+    if (!leader.core().active()) return respond(leader.NotController());
+    auto health = HealthFrom(leader, silence, all->brokers, all->fenced, all->controllers);
+    health.mutable_findings()->Add(all->connections.begin(), all->connections.end());
+    respond(std::move(health));
+  };
+  // The surveys run at the same time, because each may have to wait for a dead machine.
+  const MetadataImage& image = leader.core().committed();
+  AskFencedBrokers(image, leader.transport(), leader.executor(), [=](BrokerAnswers fenced) mutable {
+    all->fenced = std::move(fenced);
+    finish_one();
+  });
+  AskAllNodes(image, leader.DescribeQuorum(), leader.transport(), leader.executor(),
+              [=](const BrokerAnswers& brokers, const ControllerAnswers& controllers) mutable {
+                all->brokers = brokers;
+                all->controllers = controllers;
+                finish_one();
+              });
+  FindConnectionProblems(image, leader.DescribeQuorum(), leader.transport(), leader.executor())
+      .Then([=](std::vector<v1::HealthFinding> findings) mutable {
+        all->connections = std::move(findings);
+        finish_one();
+      });
 }
 
 void SurveySettings(LeaderRole& leader, const v1::DescribeSettingsRequest&,

@@ -14,6 +14,7 @@
 #include "common/data/feature/level_gate.h"
 #include "common/network/rpc/controller_methods.h"
 #include "common/node/monitoring/node_metrics.h"
+#include "common/node/probe/node_probe.h"
 #include "controller/server/cluster_methods.h"
 #include "controller/server/metadata_log.h"
 #include "controller/server/metadata_methods.h"
@@ -140,6 +141,7 @@ absl::StatusOr<std::unique_ptr<ControllerNode>> ControllerNode::Create(
 void ControllerNode::AddMethods(MethodTable& table) {
   CHECK(&table.gate() == gate_.get()) << "the table must have the gate of the node";
   raft_transport_.AddMethods(table);
+  AddProbeMethod(table, environment_.transport, executor_);
   AddMetadataMethods(table, *leader_);
   AddClusterMethods(table, *leader_, *raft_, config_.heartbeat_interval);
   MethodRegistrar(table, *leader_)

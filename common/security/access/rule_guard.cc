@@ -306,10 +306,13 @@ absl::Status RuleGuard::CheckRole() {
   const NodeRole role =
       callers == v1::AccessRule::BROKERS ? NodeRole::kBroker : NodeRole::kController;
   const std::optional<NodeName>& node = client_.login.node;
-  if (callers == v1::AccessRule::USERS || (node && node->role == role)) return absl::OkStatus();
+  const bool is_for_all_nodes = callers == v1::AccessRule::NODES;
+  if (callers == v1::AccessRule::USERS || (node && (is_for_all_nodes || node->role == role)))
+    return absl::OkStatus();
   return MakeError(v1::CLUSTER_AUTHORIZATION_FAILED,
-                   absl::StrCat("only a ", RoleName(role), " of this cluster may call ",
-                                rule_.name(), ", but the caller is ", client_.login.principal));
+                   absl::StrCat("only a ", is_for_all_nodes ? "node" : RoleName(role),
+                                " of this cluster may call ", rule_.name(), ", but the caller is ",
+                                client_.login.principal));
 }
 
 absl::Status RuleGuard::CheckCall() {
