@@ -221,10 +221,13 @@ class AccessTableTest(unittest.TestCase):
         for client in ("other-authority", "expired"):
             self.assertEqual(ask(client)[0], "UNAVAILABLE", client)
         if rule.callers != rule.USERS:
-            role, other = ("broker", "controller") if rule.callers == rule.BROKERS else ("controller", "broker")
-            for client in ["admin", "nobody", other] + ["other-" + role] * bool(rule.node_id_field):
+            roles = {rule.BROKERS: ["broker"], rule.CONTROLLERS: ["controller"],
+                     rule.NODES: ["broker", "controller"]}[rule.callers]
+            others = sorted({"admin", "nobody", "broker", "controller"} - set(roles))
+            for client in others + ["other-" + roles[0]] * bool(rule.node_id_field):
                 self.assertEqual(ask(client)[0], "PERMISSION_DENIED", client)
-            self.assertNotIn(ask(role)[0], ("PERMISSION_DENIED", "UNAUTHENTICATED"))
+            for role in roles:
+                self.assertNotIn(ask(role)[0], ("PERMISSION_DENIED", "UNAUTHENTICATED"))
             return
         resource, operation = (field.enum_type.values_by_number[value].name.split("_", 2)[2].lower().replace("_", "-")
                                for field, value in rule.ListFields() if field.name in ("resource", "operation"))
