@@ -10,6 +10,7 @@
 
 #include "tests/simulation/cluster/simulation.h"
 #include "tests/simulation/link/simulation.h"
+#include "tests/simulation/operator/simulation.h"
 
 namespace conclave::cluster_sim {
 namespace {
@@ -18,25 +19,36 @@ namespace {
 constexpr uint64_t kSeeds = 200;
 
 // Command line arguments: the name of the bug, a part of the expected invariant's message, the seed
-// to try first, and the features without which the bug cannot be detected. The feature "link"
-// selects the simulation of two clusters.
+// to try first, and the features without which the bug cannot be detected. The features "link" and
+// "operator" select these simulations.
 std::string g_canary;
 std::string g_caught_by;
 uint64_t g_first_seed = 1;
 std::vector<std::string> g_needs;
 
+bool Needs(const std::string& feature) { return std::ranges::count(g_needs, feature) > 0; }
+
+bool HasNeededFeatures(uint64_t seed) {
+  if (!Needs("operator")) return Needs("link") || SwarmOf(seed).Has(g_needs);
+  return std::ranges::all_of(g_needs, [&](const std::string& feature) {
+    return feature == "operator" || operator_sim::FeaturesOf(seed).at(feature);
+  });
+}
+
+RunResult RunNeededSimulation(uint64_t seed) {
+  if (Needs("operator")) return operator_sim::RunSeed(seed);
+  if (Needs("link")) return link_sim::RunSeed(seed);
+  return RunSeed(
+      {.seed = seed, .may_have_bucket = Needs("bucket"), .may_have_queue = Needs("queue")});
+}
+
 TEST(Canary, IsDetectedByTheExpectedInvariant) {
   FLAGS_minloglevel = google::GLOG_FATAL;
-  const bool has_link = std::ranges::count(g_needs, "link") > 0;
   uint64_t others = 0;
   for (uint64_t seed = g_first_seed, tried = 0; tried < kSeeds; ++seed) {
-    if (!has_link && !SwarmOf(seed).Has(g_needs)) continue;
+    if (!HasNeededFeatures(seed)) continue;
     ++tried;
-    const RunResult result =
-        has_link ? link_sim::RunSeed(seed)
-                 : RunSeed({.seed = seed,
-                            .may_have_bucket = std::ranges::count(g_needs, "bucket") > 0,
-                            .may_have_queue = std::ranges::count(g_needs, "queue") > 0});
+    const RunResult result = RunNeededSimulation(seed);
     if (result.violation.empty()) continue;
     if (result.violation.find(g_caught_by) != std::string::npos) {
       std::cout << g_canary << " is caught by seed " << seed << ", after " << others

@@ -4,7 +4,13 @@
 #include <cstdint>
 #include <functional>
 #include <iterator>
+#include <memory>
+#include <optional>
 #include <utility>
+
+#include "absl/strings/match.h"
+#include "common/network/rpc/admin_methods.h"
+#include "common/network/rpc/client.h"
 
 namespace conclave::cluster_sim {
 
@@ -12,56 +18,117 @@ using control_sim::ControlPlane;
 
 LastingFault::LastingFault(Cluster& cluster, Random random, const std::string& topic,
                            const std::vector<std::string>& clients)
-    : cluster_(cluster), plane_(cluster.plane()) {
+    : cluster_(cluster), plane_(cluster.plane()), random_(random) {
   const int leader = cluster.LeaderOf(topic, 0);
-  Inject(random, leader,
-         plane_.DiskWith(leader, *plane_.FindReplica(leader, cluster.IdOf(topic, 0))), clients);
+  const auto& replicas = cluster.StateOf(topic, 0)->replicas;
+  const int candidates[] = {leader,
+                            leader,
+                            leader,
+                            replicas[random_.Below(replicas.size())].broker.value(),
+                            plane_.Active(),
+                            plane_.Active(),
+                            static_cast<int>(random_.Below(ControlPlane::kControllers)),
+                            -1};
+  node_ = candidates[random_.Below(std::size(candidates))];
+  if (node_ < 0) {
+    BreakSeveralNodes(leader);
+  } else {
+    name_ = ControlPlane::NameOf(node_) + ", which ";
+    random_.Chance(0.5) ? CutFromSomePeers() : BreakNode(topic, clients);
+  }
   plane_.WriteTrace("a fault that lasts: " + name_);
 }
 
-void LastingFault::Inject(Random& random, int broker, int number,
-                          const std::vector<std::string>& clients) {
-  constexpr int kControllers = ControlPlane::kControllers;
-  SimFileSystem& disk = plane_.DiskOf(broker, number);
-  const int other = broker == kControllers ? broker + 1 : kControllers;
-  const int active = std::max(plane_.Active(), 0);
-  const std::pair<const char*, std::function<void()>> faults[] = {
-      {"a leader that only clients reach", [&] { cluster_.CutOff(broker, 0, plane_.nodes()); }},
-      {"a leader without controllers", [&] { cluster_.CutOff(broker, 0, kControllers); }},
-      {"a leader without followers",
-       [&] { cluster_.CutOff(broker, kControllers, plane_.nodes()); }},
-      {"a cut between two brokers", [&] { cluster_.CutOff(broker, other, other + 1); }},
-      {"a leader that nobody reaches",
+void LastingFault::BreakSeveralNodes(int leader) {
+  if (random_.Chance(0.5)) {
+    name_ = "a lost quorum";
+    for (const int controller : {0, 1}) plane_.Kill(controller);
+    return;
+  }
+  name_ = "slow controllers that lose the active one and a leader";
+  limit_ = Duration::Seconds(60);
+  for (int node = 0; node < ControlPlane::kControllers; ++node)
+    plane_.DisksOf(node)[0].slowness = Duration::Milliseconds(600);
+  for (const int node : {plane_.Active(), leader}) plane_.Kill(node);
+}
+
+void LastingFault::CutFromSomePeers() {
+  std::vector<std::string> peers;
+  while (peers.empty()) {
+    // A wrong firewall rule often hits all nodes of one kind.
+    const double of_controllers = 0.5 * static_cast<double>(random_.Below(3));
+    const double of_brokers = 0.5 * static_cast<double>(random_.Below(3));
+    for (int peer = 0; peer < plane_.nodes(); ++peer) {
+      if (peer != node_ && plane_.IsUp(peer) &&
+          random_.Chance(peer < ControlPlane::kControllers ? of_controllers : of_brokers))
+        peers.push_back(ControlPlane::NameOf(peer));
+    }
+  }
+  const uint64_t direction = random_.Below(4);
+  const bool can_send = direction == 0;
+  const bool can_receive = direction == 1;
+  name_ += can_send ? "cannot hear" : can_receive ? "cannot send to" : "is cut from";
+  for (const std::string& peer : peers) {
+    if (!can_send) plane_.wire().Cut(ControlPlane::NameOf(node_), peer);
+    if (!can_receive) plane_.wire().Cut(peer, ControlPlane::NameOf(node_));
+    name_ += " " + peer;
+  }
+}
+
+void LastingFault::BreakNode(const std::string& topic, const std::vector<std::string>& clients) {
+  const bool is_broker = node_ >= ControlPlane::kControllers;
+  const int disk =
+      is_broker ? plane_.DiskWith(node_, *plane_.FindReplica(node_, cluster_.IdOf(topic, 0))) : 0;
+  std::vector<std::pair<const char*, std::function<void()>>> faults = {
+      {"nobody reaches",
        [&] {
-         cluster_.CutOff(broker, 0, plane_.nodes());
-         for (const std::string& client : clients) {
-           plane_.wire().CutBothWays(ControlPlane::NameOf(broker), client);
-         }
+         cluster_.CutOff(node_, 0, plane_.nodes());
+         for (const std::string& client : clients)
+           plane_.wire().CutBothWays(ControlPlane::NameOf(node_), client);
        }},
-      {"a paused leader", [&] { plane_.Pause(broker); }},
-      {"a dead leader", [&] { plane_.Kill(broker); }},
-      {"a leader whose writes fail", [&] { disk.FailAppendsTo(".log"); }},
-      {"a leader with a full disk", [&] { disk.SetCapacity(0); }},
-      {"a leader whose disk hangs",
-       [&] {
+      {"is paused", [&] { plane_.Pause(node_); }},
+      {"is dead", [&] { plane_.Kill(node_); }},
+      {"has a disk that hangs", [&] {
          limit_ = Duration::Seconds(20);
-         plane_.HangDisk(broker, limit_, number);
-       }},
-      {"an active controller without brokers",
-       [&] { cluster_.CutOff(active, kControllers, plane_.nodes()); }},
-      {"slow controllers that lose the active one and a leader",
-       [&] {
-         limit_ = Duration::Seconds(60);
-         for (int node = 0; node < kControllers; ++node)
-           plane_.DisksOf(node)[0].slowness = Duration::Milliseconds(600);
-         for (const int node : {active, broker}) plane_.Kill(node);
-       }},
-      {"a lost quorum", [&] {
-         for (const int controller : {0, 1}) plane_.Kill(controller);
+         plane_.HangDisk(node_, Duration::Seconds(30), disk);
+         // A controller uses its disk only when the metadata changes.
+         cluster_.AlterLater(topic, {{"preallocate", "true"}});
        }}};
-  const auto& [name, inject] = faults[random.Below(std::size(faults))];
-  name_ = name;
+  if (is_broker) {
+    faults.emplace_back("cannot write", [&] { plane_.DiskOf(node_, disk).FailAppendsTo(".log"); });
+    faults.emplace_back("has a full disk", [&] { plane_.DiskOf(node_, disk).SetCapacity(0); });
+  }
+  const auto& [name, inject] = faults[random_.Below(faults.size())];
+  name_ += name;
   inject();
+}
+
+std::string LastingFault::WhyNotNamed() {
+  if (node_ < 0) return "";
+  // The operator tries the brokers in turn.
+  do {
+    asked_ = (asked_ + 1) % plane_.nodes();
+  } while (asked_ < ControlPlane::kControllers || asked_ == node_);
+  const auto answer = std::make_shared<std::optional<absl::StatusOr<v1::GetHealthResponse>>>();
+  constexpr Duration kLimit = Duration::Seconds(6);
+  CallMethod(cluster_.transport(), ControlPlane::EndpointTextOf(asked_), admin_methods::kGetHealth,
+             v1::GetHealthRequest(), {.deadline = cluster_.scheduler().now() + kLimit},
+             cluster_.executor(), [answer](absl::StatusOr<v1::GetHealthResponse> health) {
+               *answer = std::move(health);
+             });
+  if (!cluster_.RunUntil(kLimit * 2, [&] { return answer->has_value(); }))
+    return "it does not answer";
+  const absl::StatusOr<v1::GetHealthResponse>& health = **answer;
+  if (!health.ok()) return Describe(health.status());
+  const std::string label =
+      node_ < ControlPlane::kControllers ? NodeLabel(NodeId(node_)) : NodeLabel(BrokerId(node_));
+  std::string findings = "its findings are:";
+  for (const v1::HealthFinding& finding : health->findings()) {
+    // Earlier faults have caused the findings that last.
+    if (!finding.lasts() && absl::StrContains(finding.what() + finding.cause(), label)) return "";
+    findings += " " + finding.what() + ".";
+  }
+  return findings;
 }
 
 LastingFault::~LastingFault() {

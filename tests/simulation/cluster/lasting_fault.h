@@ -14,7 +14,7 @@ namespace conclave::cluster_sim {
 // fault lasts as long as this object exists, so clients cannot simply wait for its end.
 class LastingFault {
  public:
-  // Hits the leader of the first partition of `topic`, or the controllers. `clients` are the names
+  // Hits a replica of the first partition of `topic`, or controllers. `clients` are the names
   // of all clients on the network.
   LastingFault(Cluster& cluster, Random random, const std::string& topic,
                const std::vector<std::string>& clients);
@@ -24,13 +24,23 @@ class LastingFault {
   Duration limit() const { return limit_; }
   const std::string& name() const { return name_; }
 
+  // Returns "" if health names the broken node now, or if the fault has hit several nodes.
+  // Otherwise returns what health says. Lets the time pass.
+  std::string WhyNotNamed();
+
  private:
-  void Inject(Random& random, int broker, int disk, const std::vector<std::string>& clients);
+  void BreakSeveralNodes(int leader);
+  void BreakNode(const std::string& topic, const std::vector<std::string>& clients);
+  void CutFromSomePeers();
 
   Cluster& cluster_;
   control_sim::ControlPlane& plane_;
   // Enough to detect the fault, to elect a leader, and for a request to the old one to time out.
   Duration limit_ = Duration::Seconds(40);
+  Random random_;
+  // The broken node; -1 if there are several.
+  int node_ = -1;
+  int asked_ = 0;
   std::string name_;
 };
 

@@ -85,6 +85,19 @@ TEST_P(RecoveryScenario, AControllerThatNoBrokerReachesHandsOverBeforeItFencesTh
   ExpectWholeAndNothingLost();
 }
 
+TEST_P(RecoveryScenario, HealthNamesAConnectionThatOnlyAFailoverWouldNeed) {
+  const int standby = (active_ + 1) % kFirstBroker;
+  plane().Kill(Others(leader_).front());
+  EXPECT_TRUE(Findings(v1::HEALTH_PROBLEM_CONNECTION_FAILS).empty());
+  cluster_.CutOff(leader_, standby, standby + 1);
+  const auto findings = Findings(v1::HEALTH_PROBLEM_CONNECTION_FAILS);
+  ASSERT_EQ(findings.size(), 2u);
+  EXPECT_EQ(findings[0].what(),
+            NodeLabel(BrokerId(leader_)) + " cannot reach " + NodeLabel(NodeId(standby)));
+  plane().wire().HealAll();
+  EXPECT_TRUE(Findings(v1::HEALTH_PROBLEM_CONNECTION_FAILS).empty());
+}
+
 TEST_P(RecoveryScenario, BrokersRegisterAlthoughTheyCannotReachTheActiveController) {
   for (const int broker : Others(-1)) plane().Kill(broker);
   cluster_.CutOff(active_, kFirstBroker, plane().nodes());

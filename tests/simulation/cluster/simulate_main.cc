@@ -15,6 +15,7 @@
 
 #include "tests/simulation/cluster/simulation.h"
 #include "tests/simulation/link/simulation.h"
+#include "tests/simulation/operator/simulation.h"
 
 namespace conclave::cluster_sim {
 namespace {
@@ -30,12 +31,15 @@ struct Arguments {
   int sends_a_second = 0;
   std::vector<std::string> features;
   bool has_link = false;
+  bool has_operator = false;
 
   RunResult Run(uint64_t of_seed, std::ostream* trace) const {
+    if (has_operator) return operator_sim::RunSeed(of_seed, trace);
     if (has_link) return link_sim::RunSeed(of_seed, trace);
     return RunSeed({.seed = of_seed, .trace = trace, .sends_a_second = sends_a_second});
   }
   std::string Replay(uint64_t of_seed) const {
+    if (has_operator) return operator_sim::ReplayCommand(of_seed);
     return has_link ? link_sim::ReplayCommand(of_seed) : ReplayCommand(of_seed);
   }
 };
@@ -189,6 +193,8 @@ int Main(int argc, char** argv) {
       ->check(CLI::Range(1, 10'000));
   app.add_flag("--link", arguments.has_link, "Simulate two clusters and the links between them")
       ->excludes("--with", "--sends");
+  app.add_flag("--operator", arguments.has_operator, "Simulate an operator who takes random steps")
+      ->excludes("--with", "--sends", "--link");
   CLI11_PARSE(app, argc, argv);
   FLAGS_logtostderr = true;
   google::InitGoogleLogging(argv[0]);

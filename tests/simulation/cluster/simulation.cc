@@ -390,7 +390,7 @@ class Run : private control_sim::ControlPlane::Observer {
     }
     if (!cluster_.violation().empty()) return false;
     if (!HasSpareReplicas(kTopic)) return true;
-    const LastingFault fault(cluster_, random_.Fork("lasting fault"), kTopic, clients_);
+    LastingFault fault(cluster_, random_.Fork("lasting fault"), kTopic, clients_);
     result_.coverage.Count("lasting faults");
     // Records and commits from before the leader's lease has ended prove little.
     cluster_.RunFor(Duration::Seconds(8));
@@ -420,10 +420,17 @@ class Run : private control_sim::ControlPlane::Observer {
                    }
                    return true;
                  }) &&
-           await("no offset was committed and read", [&] {
-             return !can_commit || (offsets_->counters().committed > offsets.committed &&
-                                    offsets_->counters().read > offsets.read);
-           });
+           await("no offset was committed and read",
+                 [&] {
+                   return !can_commit || (offsets_->counters().committed > offsets.committed &&
+                                          offsets_->counters().read > offsets.read);
+                 }) &&
+           AwaitNowAndThen(Duration::Seconds(20), "health does not name " + fault.name() + ",",
+                           [&] {
+                             const std::string why = fault.WhyNotNamed();
+                             if (!why.empty()) cluster_.plane().WriteTrace("health: " + why);
+                             return why.empty();
+                           });
   }
 
   // The final read ends at the high watermark. That of a new leader may be below acknowledged

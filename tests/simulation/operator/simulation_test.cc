@@ -1,0 +1,45 @@
+#include "tests/simulation/operator/simulation.h"
+
+#include <glog/logging.h>
+#include <gtest/gtest.h>
+
+#include "common/network/rpc/method_rule.h"
+#include "tests/simulation/operator/request_forms.h"
+
+namespace conclave::operator_sim {
+namespace {
+
+TEST(OperatorSimulationTest, KeepsTheRulesAndEachMethodSucceedsSometimes) {
+  FLAGS_minloglevel = google::GLOG_FATAL;
+  cluster_sim::Coverage sum;
+  for (uint64_t seed = 1; seed <= 60; ++seed) {
+    const cluster_sim::RunResult result = RunSeed(seed);
+    EXPECT_EQ(result.violation, "") << ReplayCommand(seed);
+    sum += result.coverage;
+  }
+  for (const RequestForm& form : RequestForms())
+    EXPECT_GT(sum[DescriptorOf(form.method).name()], 0u) << form.method << " has always failed";
+  for (const char* event :
+       {"clean promotions", "dead letters found", "disks replaced", "polled", "quorums recovered",
+        "records audited", "restores", "transactions committed", "unclean elections"})
+    EXPECT_GT(sum[event], 0u) << event;
+}
+
+TEST(OperatorSimulationTest, ASeedDeterminesTheRun) {
+  FLAGS_minloglevel = google::GLOG_FATAL;
+  EXPECT_EQ(RunSeed(7).trace_hash, RunSeed(7).trace_hash);
+}
+
+TEST(OperatorSimulationTest, EachPairOfFeaturesMeets) {
+  std::map<std::string, int> counts;
+  for (uint64_t seed = 1; seed <= 1'000; ++seed) {
+    const auto features = FeaturesOf(seed);
+    for (const auto& [a, has_a] : features) {
+      for (const auto& [b, has_b] : features) counts[a + " and " + b] += has_a && has_b;
+    }
+  }
+  for (const auto& [pair, count] : counts) EXPECT_GE(count, 10) << pair;
+}
+
+}  // namespace
+}  // namespace conclave::operator_sim
