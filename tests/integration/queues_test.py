@@ -199,6 +199,33 @@ class QueuesTest(unittest.TestCase):
         self.assertEqual([redrive("--skip-invalid"), redrive()], [0, 0])
         self.assertEqual(self.values(self.name), [*"ababa", "forged"])
 
+    def test_redrive_skips_no_letter_after_an_unclean_election(self):
+        def partition():
+            return self.cluster.json("topic", "describe", self.dead)["topics"][0]["partitions"][0]
+
+        def add_letters_and_redrive(*offsets):
+            origin = {"group": self.name, "topic": self.name, "partition": "0"}
+            self.produce(self.dead, [{"value": None, "partition": 0, "headers": {
+                f"__dlq.errors.{name}": text for name, text in {**origin, "offset": str(offset)}.items()}}
+                for offset in offsets])
+            return self.cluster.json(*self.redrive())["sent"].get(self.name, 0)
+        self.cluster = Cluster(controllers=1, brokers=2, secure=True)
+        self.addCleanup(self.cluster.close)
+        self.cluster.wait_until_active(2)
+        self.must = self.cluster.must
+        self.create("abcde")
+        self.consume("--count", 5)
+        for topic in self.name, self.dead, "__consumer_offsets":
+            self.must("topic", "alter", topic, "--set", "min.insync.replicas=1")
+        self.cluster.kill("broker-2", "TERM")
+        self.assertEqual(add_letters_and_redrive(0, 1), 2)
+        self.must("topic", "alter", self.dead, "--set", "unclean.leader.election.enable=true")
+        self.cluster.kill("broker-1")
+        self.cluster.restart("broker-2")
+        wait_until(lambda: partition()["leader"] == 2, "the replica without letters leads")
+        self.cluster.restart("broker-1")
+        self.assertEqual(add_letters_and_redrive(2, 3, 4), 3)
+
     def test_giving_up_dead_letters_needs_the_flag(self):
         self.create("a")
         key, group = "errors.deadletterqueue.topic.name", ("--group", self.name)

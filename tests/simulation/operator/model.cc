@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "absl/strings/match.h"
 #include "conclave/v1/admin.pb.h"
 #include "conclave/v1/group.pb.h"
 #include "conclave/v1/share.pb.h"
@@ -129,7 +130,7 @@ void Model::OnTopicChange(const MetadataImage& before, const Topic& old, const T
   for (const PartitionId& id : PartitionsOf(old)) {
     const Partition& was = *before.FindPartition(id);
     const Partition& is = *image.FindPartition(id);
-    if (is.leader_epoch != was.leader_epoch && is.note.starts_with("unclean election") &&
+    if (is.leader_epoch != was.leader_epoch && absl::StrContains(is.note, "unclean election of") &&
         (is.note != was.note || !was.InIsr(is.leader))) {
       world_.coverage().Count("unclean elections");
       if (rules.elects_uncleanly || old_rules.elects_uncleanly) AllowLoss(id);

@@ -149,8 +149,7 @@ std::string RandomOperator::DrawBrokers() {
     const int broker = world_.plane().AnyBroker(world_.random());
     if (std::ranges::count(brokers, broker) == 0) brokers.push_back(broker);
   }
-  return absl::StrCat("brokers: [", absl::StrJoin(brokers, ", "),
-                      "] replication_factor: ", brokers.size());
+  return absl::StrCat("brokers: [", absl::StrJoin(brokers, ", "), "]");
 }
 
 // Like the command, the operator asks the leader first, and names no offset beyond the end.

@@ -29,8 +29,10 @@ constexpr RequestForm kForms[] = {
      "topic: '$topic' directory { broker_id: $broker path: '/data(|2)' }"},
     {admin_methods::kAlterConfigs.name, 24, "",
      "resource: CONFIG_RESOURCE_TOPIC name: '$topic' $topic_settings $consent"},
-    {admin_methods::kAlterConfigs.name, 1, "",
-     "resource: CONFIG_RESOURCE_TOPIC name: '$topic' resets_others: true $consent"},
+    {admin_methods::kAlterBrokerConfigs.name, 1, "settings",
+     "name: '(|$broker)' resets_others: true $consent"},
+    {admin_methods::kAlterGroupConfigs.name, 1, "queue",
+     "name: '$group' resets_others: true $consent"},
     {admin_methods::kAlterConfigs.name, 4, "bucket",
      "resource: CONFIG_RESOURCE_TOPIC name: '$topic' set { key: 'remote.storage.enable' value: "
      "'(true|false)' } set { key: 'remote.log.delete.on.disable' value: '(true|false)' } $consent"},
@@ -41,7 +43,7 @@ constexpr RequestForm kForms[] = {
     {admin_methods::kElectLeaders.name, 4, "", "type: ELECTION_TYPE_PREFERRED topic: '$topic'"},
     {admin_methods::kElectLeaders.name, 8, "unclean_elections",
      "type: ELECTION_TYPE_UNCLEAN topic: '$topic' partitions: $partition"},
-    {admin_methods::kUnregisterBroker.name, 1, "balancer", "broker_id: $broker"},
+    {admin_methods::kUnregisterBroker.name, 3, "balancer", "broker_id: $broker"},
     {admin_methods::kDecommissionBroker.name, 3, "balancer",
      "broker_id: $broker (||directory: '/data') (|cancel: true)"},
     {admin_methods::kAlterBalance.name, 2, "balancer",
@@ -113,8 +115,8 @@ constexpr RequestForm kForms[] = {
     {security_methods::kAlterQuotas.name, 1, "security",
      "changes { entity { user: '(ann|producer)' } produce_bytes_per_second: (0|5000) }"},
     {security_methods::kRevokeCertificate.name, 1, "security",
-     "certificate { id: '0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef' "
-     "subject: 'ann' expires_unix_ms: 9000000000000 } (|undo: true)"},
+     "certificate { id: '0123456789abcdef0123456789abcdef0123456789abcdef' subject: 'ann' "
+     "expires_unix_ms: 9000000000000 } (|undo: true)"},
     {security_methods::kExplainAccess.name, 1, "security",
      "principal: 'User:ann' resource_type: RESOURCE_TYPE_TOPIC name: '$topic' operation: "
      "ACL_OPERATION_READ"},

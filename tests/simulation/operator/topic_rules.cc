@@ -31,7 +31,7 @@ TopicRules TopicRules::Of(const ConfigMap& own, const ConfigMap& cluster) {
 
 bool TopicRules::DeletesMoreThan(const TopicRules& before) const {
   return retention_ms < before.retention_ms || retention_bytes < before.retention_bytes ||
-         compacts > before.compacts || elects_uncleanly > before.elects_uncleanly;
+         compacts > before.compacts;
 }
 
 }  // namespace conclave::operator_sim
