@@ -125,9 +125,13 @@ TEST_F(GroupConsumerPartsTest, CommitsLeaderEpochZeroAlsoAfterARevocation) {
   held.NoteCommitted(name_, Offset(1), held.generation());
   v1::CommitOffsetsRequest request;
   held.AddToTransaction(request);
+  held.CountAsConsumed();
+  HeldPartitions closed = held;
   held.RevokeAllBut({});
   held.AddToTransaction(request);
-  ASSERT_EQ(request.offsets_size(), 2);
+  // The consumer has no partitions now, as during Close().
+  closed.AddToCommit(/*consumed=*/true, request);
+  ASSERT_EQ(request.offsets_size(), 3);
   for (const v1::OffsetCommit& offset : request.offsets()) EXPECT_EQ(offset.leader_epoch(), 0);
 }
 

@@ -5,6 +5,17 @@
 
 namespace conclave::client {
 
+namespace {
+
+// The consumer forgets the epoch when it closes, or when the partition fails. The last commit
+// still needs it.
+void RememberEpoch(const Consumer& consumer, const TopicPartition& name, LeaderEpoch& epoch) {
+  if (const LeaderEpoch known = consumer.PositionEpoch(name); known >= LeaderEpoch(0))
+    epoch = known;
+}
+
+}  // namespace
+
 void HeldPartitions::Add(const TopicPartition& name, TopicId id,
                          const v1::CommittedOffset& answer) {
   Held& held = held_[name];
@@ -34,7 +45,7 @@ bool HeldPartitions::RevokeAllBut(const GroupPartitions& target) {
     const auto wanted = target.find(name);
     if (held.revoked || (wanted != target.end() && wanted->second == held.id)) continue;
     held.last = consumer_.Position(name);
-    held.epoch = consumer_.PositionEpoch(name);
+    RememberEpoch(consumer_, name, held.epoch);
     held.revoked = true;
     stops = true;
   }
@@ -84,8 +95,15 @@ bool HeldPartitions::HandleEvent(const ConsumerEvent& event) {
   const auto held = held_.find(event.partition);
   if (held == held_.end()) return false;
   const bool is_reset = event.kind == ConsumerEvent::Kind::kReset;
-  if (is_reset || event.kind == ConsumerEvent::Kind::kTruncated) held->second.returned.reset();
-  if (!is_reset) return false;
+  if (!is_reset && event.kind != ConsumerEvent::Kind::kTruncated) return false;
+  held->second.returned.reset();
+  RememberEpoch(consumer_, event.partition, held->second.epoch);
+  if (!is_reset) {
+    // With the new epoch, a higher offset would skip the records that replace the lost ones.
+    if (held->second.consumed > event.to) held->second.consumed = event.to;
+    if (held->second.chosen > event.to) held->second.chosen = event.to;
+    return false;
+  }
   held->second.chosen = event.to;
   held->second.consumed.reset();
   return true;
@@ -95,6 +113,7 @@ void HeldPartitions::NoteReturned(const PartitionRecords& part) {
   const auto held = held_.find(part.partition);
   if (held == held_.end()) return;
   held->second.outstanding = true;
+  RememberEpoch(consumer_, part.partition, held->second.epoch);
   held->second.returned = part.records.back().offset + 1;
   // The member must commit the position at which the reset policy started, even if these
   // records are never consumed. Otherwise the policy could choose another position for the next
@@ -110,6 +129,7 @@ void HeldPartitions::CountAsConsumed() {
     const auto position = held.revoked ? held.last : consumer_.Position(name);
     if (position) {
       held.consumed = position;
+      RememberEpoch(consumer_, name, held.epoch);
     } else if (held.returned) {
       // The partition has failed or lost its position after Poll() returned these records.
       held.consumed = held.returned;
@@ -186,10 +206,10 @@ void HeldPartitions::AddOffset(const TopicPartition& name, Offset position,
   offset->set_topic_id(held_.at(name).id.ToBytes());
   offset->set_partition(name.partition.value());
   offset->set_offset(position.value());
-  // The leader epoch of the current position, which is at or after the committed offset in the
-  // same log.
-  const Held& held = held_.at(name);
-  offset->set_leader_epoch((held.revoked ? held.epoch : consumer_.PositionEpoch(name)).value());
+  // The current position is at or after the committed offset in the same log.
+  LeaderEpoch epoch = held_.at(name).epoch;
+  RememberEpoch(consumer_, name, epoch);
+  offset->set_leader_epoch(epoch.value());
 }
 
 }  // namespace conclave::client

@@ -80,8 +80,7 @@ class HeldPartitions {
   struct Held {
     TopicId id;
     std::optional<Offset> committed;
-    // The leader epoch that was committed with the offset (see StartAt::epoch). After the
-    // revocation, it is the epoch of `last`.
+    // The last known leader epoch of the position (see StartAt::epoch).
     LeaderEpoch epoch{-1};
     // The offset that the member may commit: after the last consumed record, or the start position
     // if no record was consumed yet.

@@ -1,5 +1,6 @@
 #include "controller/server/connection_survey.h"
 
+#include <algorithm>
 #include <map>
 #include <string>
 #include <utility>
@@ -19,12 +20,18 @@ constexpr Duration kPauseBetweenProbes = Duration::Milliseconds(600);
 // The errors by the label of the caller, and then by the label of the node that it has called.
 using ConnectionErrors = std::map<std::string, std::map<std::string, std::string>>;
 
-ConnectionErrors ErrorsBetweenAnsweringNodes(const ProbeAnswers& answers) {
+bool DoesAnyNodeReach(const ProbeAnswers& answers, const std::string& label) {
+  return std::ranges::any_of(answers, [&](const auto& each) {
+    return each.second.ok() && (each.first == label || each.second->errors().count(label) == 0);
+  });
+}
+
+ConnectionErrors ErrorsBetweenRunningNodes(const ProbeAnswers& answers) {
   ConnectionErrors errors;
   for (const auto& [from, answer] : answers) {
     if (!answer.ok()) continue;
     for (const auto& [to, error] : answer->errors()) {
-      if (to != from && answers.contains(to) && answers.at(to).ok()) errors[from][to] = error;
+      if (to != from && DoesAnyNodeReach(answers, to)) errors[from][to] = error;
     }
   }
   return errors;
@@ -57,9 +64,8 @@ Future<std::vector<v1::HealthFinding>> FindConnectionProblems(
     const MetadataImage& image, const v1::DescribeQuorumResponse& quorum, Transport& transport,
     Executor& executor) {
   v1::ProbeNodesRequest nodes;
-  for (const auto& [id, broker] : image.brokers()) {
-    if (!broker.fenced) (*nodes.mutable_brokers())[id.value()] = broker.endpoint;
-  }
+  for (const auto& [id, broker] : image.brokers())
+    (*nodes.mutable_brokers())[id.value()] = broker.endpoint;
   for (const v1::QuorumMember& voter : quorum.voters()) {
     if (!voter.endpoint().empty())
       (*nodes.mutable_controllers())[voter.node_id()] = voter.endpoint();
@@ -72,11 +78,11 @@ Future<std::vector<v1::HealthFinding>> FindConnectionProblems(
   };
   const Future<std::vector<v1::HealthFinding>>::Promise result;
   probe().Then([=, &executor](const ProbeAnswers& answers) {
-    const ConnectionErrors first = ErrorsBetweenAnsweringNodes(answers);
+    const ConnectionErrors first = ErrorsBetweenRunningNodes(answers);
     if (first.empty()) return result.Set({});
     executor.PostAfter(kPauseBetweenProbes, [=] {
       probe().Then([=](const ProbeAnswers& second) {
-        result.Set(DescribeRepeatedErrors(first, ErrorsBetweenAnsweringNodes(second)));
+        result.Set(DescribeRepeatedErrors(first, ErrorsBetweenRunningNodes(second)));
       });
     });
   });

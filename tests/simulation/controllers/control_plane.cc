@@ -508,7 +508,9 @@ void ControlPlane::StopBroker(int node) {
         }
         // After a clean stop a power loss changes nothing. Otherwise only the process has ended;
         // the caller decides whether data is lost too.
-        const bool power = closed.ok();
+        // The broker has not synced a disk that is not mounted.
+        const bool power =
+            closed.ok() && std::ranges::all_of(host(node).disks, &SimDisk::is_mounted);
         scheduler_.After(Duration(), [this, node, life, power] {
           if (!IsUp(node) || host(node).starts != life) return;
           power ? Crash(node) : Kill(node);

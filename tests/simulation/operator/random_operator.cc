@@ -12,6 +12,7 @@
 #include "common/data/config/cluster_settings.h"
 #include "common/data/config/group_config.h"
 #include "common/data/config/topic_config.h"
+#include "common/network/rpc/admin_methods.h"
 #include "common/network/rpc/fetch_methods.h"
 #include "common/network/rpc/method_rule.h"
 #include "common/network/rpc/transaction_methods.h"
@@ -57,6 +58,18 @@ absl::Status RandomOperator::Send(const std::string& method, const std::string& 
 
 void RandomOperator::Insist(const std::string& method, const std::string& text) {
   world_.Await(method + " keeps failing", [&] { return ProblemIn(Send(method, text)); });
+}
+
+void RandomOperator::ResetTopicSettings(const std::string& name) {
+  const Topic* topic = world_.image().FindTopic(std::string_view(name));
+  if (topic == nullptr) return;
+  std::string text = "resource: CONFIG_RESOURCE_TOPIC allow_deletion: true name: '" + name + "' ";
+  for (const auto& [key, value] : topic_settings_) text += MapEntry("set", key, value);
+  for (const auto& [key, value] : topic->own_configs) {
+    if (!topic_settings_.contains(key)) absl::StrAppend(&text, "unset: '", key, "' ");
+  }
+  // A link, or records in the bucket, can forbid the change.
+  Send(admin_methods::kAlterConfigs.name, text).IgnoreError();
 }
 
 void RandomOperator::ChoosePartition() {

@@ -26,6 +26,9 @@ class RandomOperator {
   // Repeats a request until it succeeds.
   void Insist(const std::string& method, const std::string& text);
 
+  // Tries to give a topic the settings of a new one.
+  void ResetTopicSettings(const std::string& name);
+
  private:
   void ChoosePartition();
   std::string Expand(std::string text);

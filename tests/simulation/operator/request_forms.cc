@@ -14,7 +14,7 @@ namespace conclave::operator_sim {
 namespace {
 
 constexpr RequestForm kForms[] = {
-    {admin_methods::kCreateTopics.name, 4, "",
+    {admin_methods::kCreateTopics.name, 2, "",
      "topics { name: '$name' partitions: (1|2) replication_factor: (1|2|3) $configs }"},
     {admin_methods::kDeleteTopics.name, 2, "undelete", "names: '$topic' (|||purge: true)"},
     {admin_methods::kUndeleteTopic.name, 4, "undelete",
@@ -27,21 +27,21 @@ constexpr RequestForm kForms[] = {
      "topic: '$topic' (cancel: true|automatic: true|without: $broker|replication_factor: 3)"},
     {admin_methods::kReassignPartitions.name, 3, "directories",
      "topic: '$topic' directory { broker_id: $broker path: '/data(|2)' }"},
-    {admin_methods::kAlterConfigs.name, 24, "",
+    {admin_methods::kAlterConfigs.name, 12, "",
      "resource: CONFIG_RESOURCE_TOPIC name: '$topic' $topic_settings $consent"},
     {admin_methods::kAlterBrokerConfigs.name, 1, "settings",
      "name: '(|$broker)' resets_others: true $consent"},
     {admin_methods::kAlterGroupConfigs.name, 1, "queue",
      "name: '$group' resets_others: true $consent"},
-    {admin_methods::kAlterConfigs.name, 4, "bucket",
+    {admin_methods::kAlterConfigs.name, 6, "bucket",
      "resource: CONFIG_RESOURCE_TOPIC name: '$topic' set { key: 'remote.storage.enable' value: "
      "'(true|false)' } set { key: 'remote.log.delete.on.disable' value: '(true|false)' } $consent"},
-    {admin_methods::kAlterBrokerConfigs.name, 16, "settings",
+    {admin_methods::kAlterBrokerConfigs.name, 10, "settings",
      "name: '(|||$broker)' $cluster_settings $consent"},
     {admin_methods::kAlterGroupConfigs.name, 6, "queue",
      "name: '(workers|$group)' $group_settings $consent"},
     {admin_methods::kElectLeaders.name, 4, "", "type: ELECTION_TYPE_PREFERRED topic: '$topic'"},
-    {admin_methods::kElectLeaders.name, 8, "unclean_elections",
+    {admin_methods::kElectLeaders.name, 5, "unclean_elections",
      "type: ELECTION_TYPE_UNCLEAN topic: '$topic' partitions: $partition"},
     {admin_methods::kUnregisterBroker.name, 3, "balancer", "broker_id: $broker"},
     {admin_methods::kDecommissionBroker.name, 3, "balancer",
@@ -51,7 +51,7 @@ constexpr RequestForm kForms[] = {
     {admin_methods::kChangeVoters.name, 1, "", "(add|remove) { $voter }"},
     {admin_methods::kTransferLeader.name, 1, "", "node_id: (0|1|2)"},
     {admin_methods::kUpgradeCluster.name, 2, "upgrade", "(|validate_only: true)"},
-    {admin_methods::kDeleteRecords.name, 4, "deleted_records",
+    {admin_methods::kDeleteRecords.name, 8, "deleted_records",
      "partitions { topic: '$topic' partition: $partition before_offset: $offset } timeout_ms: "
      "3000"},
     {admin_methods::kSetBucket.name, 2, "bucket", "url: 'file:///bucket'"},

@@ -18,7 +18,9 @@ namespace {
 
 using Features = std::map<std::string, bool>;
 
-constexpr int kSteps = 200;
+// Each round ends with a repair and all checks, because later steps would hide many faults.
+constexpr int kRounds = 8;
+constexpr int kStepsInRound = 30;
 
 ControlPlane::Options OptionsWith(const Features& has, std::ostream* trace) {
   ControlPlane::Options options;
@@ -65,17 +67,11 @@ class OperatorRun {
 
   cluster_sim::RunResult Execute() {
     SetUp();
-    for (const RequestForm& form : RequestForms())
-      AddStep(form.weight, form.feature, [this, &form] { admin_.Perform(form); });
-    AddApplicationSteps();
-    AddMachineSteps();
-    for (int i = 0; i < kSteps && world_.violation().empty(); ++i) {
-      world_.Choose(steps_)();
-      // Most steps follow so soon that the cluster has not finished the previous one.
-      world_.RunFor(Duration::Milliseconds(
-          world_.random().Between(0, world_.random().Chance(0.1) ? 4'000 : 200)));
+    for (int round = 0; round < kRounds && world_.violation().empty(); ++round) {
+      PrepareRound();
+      TakeSteps();
+      if (world_.violation().empty()) CheckEnd();
     }
-    if (world_.violation().empty()) CheckEnd();
     std::ostringstream violation;
     if (!world_.violation().empty()) violation << world_.now() << ": " << world_.violation();
     return {violation.str(), world_.coverage(), world_.scheduler().events(),
@@ -85,26 +81,52 @@ class OperatorRun {
  private:
   bool Has(const std::string& feature) const { return feature.empty() || features_.at(feature); }
 
-  // Each run makes some kinds of steps more frequent (swarm testing).
+  // A round leaves out most kinds of steps, so that the others meet more often (swarm testing).
   void AddStep(int weight, const std::string& feature, const std::function<void()>& step) {
-    if (!Has(feature)) return;
-    steps_.insert(steps_.end(),
-                  static_cast<size_t>(world_.random().Chance(0.25) ? 4 * weight : weight), step);
+    if (Has(feature) && world_.random().Chance(weight < 6 ? 0.3 : weight < 25 ? 0.6 : 1))
+      steps_.insert(steps_.end(), static_cast<size_t>(weight), step);
+  }
+
+  void TakeSteps() {
+    steps_.clear();
+    for (const RequestForm& form : RequestForms())
+      AddStep(form.weight, form.feature, [this, &form] { admin_.Perform(form); });
+    AddApplicationSteps();
+    AddMachineSteps();
+    for (int i = 0; i < kStepsInRound && world_.violation().empty(); ++i) {
+      world_.Choose(steps_)();
+      // Most steps follow so soon that the cluster has not finished the previous one.
+      world_.RunFor(Duration::Milliseconds(
+          world_.random().Between(0, world_.random().Chance(0.1) ? 4'000 : 300)));
+    }
   }
 
   void SetUp() {
     world_.Await("the cluster does not start", [this] { return world_.WhyNotWhole(); });
-    std::string settings = MapEntry("set", "bucket.upload.interval.ms", "(1000|5000)");
-    if (Has("expiring_producers"))
-      settings += MapEntry("set", "producer.id.expiration.ms", "1000") +
-                  MapEntry("set", "transactional.id.expiration.ms", "3000");
-    admin_.Insist(admin_methods::kAlterBrokerConfigs.name, settings + "allow_deletion: true");
-    if (Has("bucket")) admin_.Insist(admin_methods::kSetBucket.name, "url: 'file:///bucket'");
+    PrepareRound();
     admin_.Insist(admin_methods::kCreateTopics.name,
                   "topics { name: 'a' partitions: 1 replication_factor: (2|2|3) $configs }");
     if (Has("queue")) SetUpDeadLetters();
     if (Has("link")) SetUpSource();
-    world_.RunFor(Duration::Seconds(3));
+  }
+
+  // Without this, most runs would soon have no bucket, and topics that keep or accept no records.
+  void PrepareRound() {
+    std::string settings = MapEntry("set", "bucket.upload.interval.ms", "(1000|1000|5000)");
+    if (Has("expiring_producers"))
+      settings += MapEntry("set", "producer.id.expiration.ms", "1000") +
+                  MapEntry("set", "transactional.id.expiration.ms", "3000");
+    admin_.Insist(admin_methods::kAlterBrokerConfigs.name,
+                  settings + "allow_deletion: true (|resets_others: true)");
+    if (Has("bucket") && !world_.image().bucket().is_set()) {
+      world_.RunFor(Duration::Seconds(1));
+      world_.plane().bucket().objects().clear();
+      admin_.Insist(admin_methods::kSetBucket.name, "url: 'file:///bucket'");
+      world_.RunFor(Duration::Seconds(3));
+    }
+    for (const char* name : {"a", "b"}) {
+      if (world_.random().Chance(0.6)) admin_.ResetTopicSettings(name);
+    }
   }
 
   // No default of the cluster may delete the dead letters, or keep them from being written.
@@ -144,13 +166,13 @@ class OperatorRun {
   }
 
   void AddApplicationSteps() {
-    AddPartitionStep(50, "", [this](const PartitionId& id) {
+    AddPartitionStep(30, "", [this](const PartitionId& id) {
       return writers_.Write(id, world_.random().Between(1, 12));
     });
     AddPartitionStep(10, "transactions", [this](const PartitionId& id) {
       return writers_.WriteTransaction(id, world_.random().Chance(0.7));
     });
-    AddPartitionStep(20, "", [this](const PartitionId& id) { return Audit(world_, model_, id); });
+    AddPartitionStep(8, "", [this](const PartitionId& id) { return Audit(world_, model_, id); });
     AddStep(2, "", [this] { writers_.Stop(); });
     AddStep(15, "link", [this] { writers_.WriteAtSource(); });
     for (const std::string& group : GroupNames()) {
@@ -164,16 +186,16 @@ class OperatorRun {
 
   void AddMachineSteps() {
     AddStep(6, "", [this] { machines_.StopBroker(); });
-    AddStep(12, "unclean_elections", [this] { machines_.StopBroker(); });
-    AddStep(8, "", [this] { machines_.StartAll(); });
+    AddStep(16, "unclean_elections", [this] { machines_.StopBroker(); });
+    AddStep(4, "", [this] { machines_.StartAll(); });
     AddStep(1, "", [this] { machines_.RestartController(); });
     AddStep(1, "", [this] { machines_.AddVoters(); });
     AddStep(1, "power_loss", [this] { machines_.CutPowerOfAll(); });
-    AddStep(4, "lost_disks", [this] { machines_.ReplaceDisk(); });
+    AddStep(6, "lost_disks", [this] { machines_.ReplaceDisk(); });
     AddStep(2, "upgrade", [this] { machines_.InstallNewVersion(); });
     AddStep(1, "bucket", [this] { machines_.InterruptStore(); });
-    AddStep(1, "recovered_quorum", [this] { machines_.RecoverQuorum(); });
-    AddStep(2, "restore", [this] {
+    AddStep(4, "recovered_quorum", [this] { machines_.RecoverQuorum(); });
+    AddStep(4, "restore", [this] {
       writers_.Stop();
       groups_.Kill();
       machines_.Restore();
@@ -209,6 +231,9 @@ class OperatorRun {
     }
     world_.Await("a dead letter is missing",
                  [this] { return FindMissingDeadLetter(world_, model_); });
+    for (const std::string& group : GroupNames()) {
+      if (world_.random().Chance(0.8)) groups_.Stop(group);
+    }
   }
 
   const Features features_;

@@ -12,7 +12,7 @@ namespace {
 TEST(OperatorSimulationTest, KeepsTheRulesAndEachMethodSucceedsSometimes) {
   FLAGS_minloglevel = google::GLOG_FATAL;
   cluster_sim::Coverage sum;
-  for (uint64_t seed = 1; seed <= 60; ++seed) {
+  for (uint64_t seed = 1; seed <= 40; ++seed) {
     const cluster_sim::RunResult result = RunSeed(seed);
     EXPECT_EQ(result.violation, "") << ReplayCommand(seed);
     sum += result.coverage;
