@@ -230,6 +230,7 @@ absl::StatusOr<Change<v1::BrokerHeartbeatReply>> ControllerCore::Heartbeat(
   if (heartbeat.wants_shutdown()) {
     change.batches = BeginStop(broker, now);
     change.response.set_may_stop(change.batches.empty() && MayStop(broker));
+    if (change.response.may_stop()) sessions_.OnStopAllowed(id, broker.epoch);
   } else if (broker.fenced && why_fenced.empty()) {
     change.batches = Unfence(broker, now);
     is_offsets_growth_due_ = true;

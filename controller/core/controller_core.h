@@ -130,6 +130,7 @@ class ControllerCore {
   const std::map<BrokerId, std::string>& other_histories() const { return other_histories_; }
   // What the brokers have reported; empty if the core is not active.
   const ReplicaReports& reports() const { return reports_; }
+  const MetadataLag& metadata_lag() const { return lag_; }
   // Returns why each fenced broker is fenced, as text for operators. Brokers that have not
   // contacted this controller are missing.
   std::map<BrokerId, std::string> FencedReasons() const;

@@ -237,6 +237,7 @@ v1::DescribeQuorumResponse LeaderRole::DescribeQuorum() const {
   v1::DescribeQuorumResponse response = DescribeMembers(raft_, Now().time);
   response.set_cluster_id(cluster_id_.ToBytes());
   response.set_quorum_id(core_.committed().history().ToProto().quorum_id());
+  core_.metadata_lag().AddBrokers(Now().time, response);
   return response;
 }
 

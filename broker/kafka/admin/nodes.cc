@@ -71,14 +71,17 @@ void RefuseQuorumPartitions(const DescribeQuorumRequest& request, Exchange& exch
 
 void FillQuorum(const v1::DescribeQuorumResponse& quorum, WallTime now,
                 DescribeQuorumResponse& response) {
+  response.error_message = "";
   response.topics.emplace_back().topic_name = kMetadataTopic;
   DescribeQuorumResponse::Partition& partition = response.topics.back().partitions.emplace_back();
-  partition.error_message = std::nullopt;
   partition.leader_id = quorum.leader_id();
   partition.leader_epoch = static_cast<int32_t>(quorum.term());
   partition.high_watermark = static_cast<int64_t>(quorum.commit_index()) + 1;
   for (const v1::QuorumMember& member : quorum.observers()) {
     partition.observers.push_back(ToQuorumReplica(member, now));
+  }
+  for (const v1::QuorumMember& broker : quorum.brokers()) {
+    partition.observers.push_back(ToQuorumReplica(broker, now));
   }
   for (const v1::QuorumMember& member : quorum.voters()) {
     partition.current_voters.push_back(ToQuorumReplica(member, now));

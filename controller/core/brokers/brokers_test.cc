@@ -237,5 +237,18 @@ TEST_F(BrokersTest, RestoreLoadsASnapshot) {
   EXPECT_TRUE(other.committed() == core.committed());
 }
 
+TEST(CleanStopTest, TheBrokerIsFencedAsSoonAsItsStreamEnds) {
+  CoreHarness cluster;
+  cluster.Start(1);
+  v1::BrokerHeartbeat heartbeat = cluster.HeartbeatOf(1);
+  heartbeat.set_wants_shutdown(true);
+  cluster.Beat(heartbeat);
+  ASSERT_TRUE(cluster.Beat(heartbeat).may_stop());
+  cluster.Break(1);
+  cluster.Tick();
+  EXPECT_TRUE(cluster.core.committed().FindBroker(BrokerId(1))->fenced);
+  EXPECT_TRUE(cluster.core.UnregisterBroker(BrokerId(1), cluster.now).ok());
+}
+
 }  // namespace
 }  // namespace conclave::controller

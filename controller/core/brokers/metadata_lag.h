@@ -2,9 +2,11 @@
 #define CONCLAVE_CONTROLLER_CORE_BROKERS_METADATA_LAG_H_
 
 #include <map>
+#include <optional>
 
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
+#include "conclave/v1/admin.pb.h"
 
 namespace conclave::controller {
 
@@ -22,8 +24,11 @@ class MetadataLag {
   // broker has missed its mark for `limit` or longer.
   bool Observe(BrokerId broker, LogIndex at, LogIndex committed, MonotonicTime now);
   void SetLimit(Duration limit) { limit_ = limit; }
-  void Forget(BrokerId broker) { marks_.erase(broker); }
-  void Clear() { marks_.clear(); }
+  void Forget(BrokerId broker) { brokers_.erase(broker); }
+  void Clear() { brokers_.clear(); }
+
+  // Adds each broker to `quorum`, with the position from its last heartbeat.
+  void AddBrokers(MonotonicTime now, v1::DescribeQuorumResponse& quorum) const;
 
  private:
   struct Mark {
@@ -31,9 +36,16 @@ class MetadataLag {
     MonotonicTime since;
   };
 
+  struct Progress {
+    LogIndex at;
+    MonotonicTime reported_at;
+    // Absent unless the broker's metadata is behind the commit index.
+    std::optional<Mark> mark;
+    bool has_missed_mark = false;
+  };
+
   Duration limit_;
-  // The marks of all brokers whose metadata is behind the commit index.
-  std::map<BrokerId, Mark> marks_;
+  std::map<BrokerId, Progress> brokers_;
 };
 
 }  // namespace conclave::controller

@@ -78,10 +78,18 @@ void Sessions::OnHeartbeat(BrokerId broker, BrokerEpoch epoch, MonotonicTime now
   }
 }
 
+void Sessions::OnStopAllowed(BrokerId broker, BrokerEpoch epoch) {
+  if (Session* session = Find(broker, epoch)) session->may_stop = true;
+}
+
 void Sessions::OnStreamBroken(BrokerId broker, BrokerEpoch epoch, MonotonicTime now) {
   Session* session = Find(broker, epoch);
   if (session == nullptr || session->open_streams == 0) return;
   if (--session->open_streams > 0) return;
+  if (session->may_stop) {
+    session->early_at = now;
+    return;
+  }
   std::vector<MonotonicTime>& breaks = session->breaks;
   std::erase_if(breaks, [now](MonotonicTime then) { return now - then > kFlappingWindow; });
   breaks.push_back(now);
@@ -98,7 +106,9 @@ void Sessions::OnStreamBroken(BrokerId broker, BrokerEpoch epoch, MonotonicTime 
 bool Sessions::IsBreakShared(BrokerId broker, MonotonicTime now) {
   bool shared = false;
   for (auto& [other, session] : sessions_) {
-    if (other == broker || !session.last_break || now - *session.last_break > grace_) continue;
+    if (other == broker || session.may_stop || !session.last_break ||
+        now - *session.last_break > grace_)
+      continue;
     shared = true;
     session.early_at = MonotonicTime::Never();
   }
@@ -114,20 +124,23 @@ bool Sessions::IsConnected(BrokerId broker) const {
   return IsLive(broker) && sessions_.at(broker).open_streams > 0;
 }
 
+std::string Sessions::WhyEnded(const Session& session) const {
+  if (session.early_at >= session.timeout_at)
+    return absl::StrCat("it sent no heartbeat for ", timeout_.milliseconds(), " ms");
+  if (session.may_stop) return "it was stopped";
+  return absl::StrCat(
+      "its connection to the active controller broke, and it did not connect again within ",
+      grace_.milliseconds(), " ms");
+}
+
 std::vector<Sessions::Ended> Sessions::Expire(MonotonicTime now) {
   std::vector<Ended> ended;
   for (auto& [broker, session] : sessions_) {
     const MonotonicTime at = session.EndsAt();
     if (at > now) continue;
-    const bool early = session.early_at < session.timeout_at;
+    ended.push_back({broker, session.epoch, at, WhyEnded(session)});
     session.live = false;
     session.early_at = MonotonicTime::Never();
-    ended.push_back(
-        {broker, session.epoch, at,
-         early ? absl::StrCat("its connection to the active controller broke, and it did not "
-                              "connect again within ",
-                              grace_.milliseconds(), " ms")
-               : absl::StrCat("it sent no heartbeat for ", timeout_.milliseconds(), " ms")});
   }
   std::stable_sort(ended.begin(), ended.end(),
                    [](const Ended& a, const Ended& b) { return a.at < b.at; });

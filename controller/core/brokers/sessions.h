@@ -23,6 +23,8 @@ namespace conclave::controller {
 // - If the stream of an incarnation has broken three times in five minutes, only the timeout
 //   applies.
 //
+// A broker that may stop does not connect again, so its session ends together with its stream.
+//
 // The end of a stream is ignored if it belongs to another broker epoch than the session.
 class Sessions {
  public:
@@ -51,6 +53,8 @@ class Sessions {
   void OnStreamBroken(BrokerId broker, BrokerEpoch epoch, MonotonicTime now);
   // Records a heartbeat. Starts a session if there is none with this epoch.
   void OnHeartbeat(BrokerId broker, BrokerEpoch epoch, MonotonicTime now);
+  // Records that the controller has allowed the broker to stop.
+  void OnStopAllowed(BrokerId broker, BrokerEpoch epoch);
 
   // Returns true if the broker has a session that has not ended.
   bool IsLive(BrokerId broker) const;
@@ -75,6 +79,7 @@ class Sessions {
   struct Session {
     BrokerEpoch epoch;
     bool live = true;
+    bool may_stop = false;
     int open_streams = 0;
     MonotonicTime timeout_at;
     // When the session ends before its timeout, because its stream has broken and the broker has
@@ -94,6 +99,7 @@ class Sessions {
   Session* Find(BrokerId broker, BrokerEpoch epoch);
   Session& FindOrBegin(BrokerId broker, BrokerEpoch epoch, MonotonicTime now);
   void Revive(Session& session, MonotonicTime now) const;
+  std::string WhyEnded(const Session& session) const;
   // Returns true if the stream of another broker broke within one grace period before `now`. Also
   // cancels the early ends of these brokers' sessions.
   bool IsBreakShared(BrokerId broker, MonotonicTime now);

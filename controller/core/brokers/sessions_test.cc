@@ -173,5 +173,14 @@ TEST_F(SessionsTest, SessionsEndInTheOrderOfTheirDeadlines) {
   EXPECT_EQ(ExpiredAt(7000), (Brokers{kB, kA}));
 }
 
+TEST_F(SessionsTest, ACleanStopHasNoGracePeriodAndDoesNotHideTheCrashOfAnotherBroker) {
+  for (const BrokerId broker : {kA, kB}) Connect(broker);
+  sessions_.OnStopAllowed(kA, kEpoch);
+  EXPECT_EQ(ExpiredAt(999), Brokers());
+  for (const BrokerId broker : {kA, kB}) sessions_.OnStreamBroken(broker, kEpoch, At(1000));
+  EXPECT_EQ(ExpiredAt(1000), Brokers{kA});
+  EXPECT_EQ(ExpiredAt(1200), Brokers{kB});
+}
+
 }  // namespace
 }  // namespace conclave::controller
