@@ -2,6 +2,7 @@
 
 #include "broker/kafka/admin/alter_configs.h"
 #include "broker/kafka/admin/describe_configs.h"
+#include "broker/kafka/admin/directory_moves.h"
 #include "broker/kafka/admin/elections.h"
 #include "broker/kafka/admin/metadata.h"
 #include "broker/kafka/admin/nodes.h"
@@ -55,6 +56,7 @@ ApiTable ServedApis() {
   apis.Add(&HandleElectLeaders);
   apis.Add(&HandleAlterPartitionReassignments);
   apis.Add(&HandleListPartitionReassignments);
+  apis.Add(&HandleAlterReplicaLogDirs);
   apis.Add(&HandleDescribeLogDirs);
   apis.Add(&HandleDescribeQuorum);
   apis.Add(&HandleUnregisterBroker);

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "common/data/throttle/kafka_throttle.h"
 #include "controller/balance/decommissions.h"
 #include "controller/core/placement/moves.h"
 
@@ -115,19 +116,22 @@ class StatusBuilder {
   }
 
   v1::MoveDescription Describe(const PartitionId& id, const Partition& partition,
-                               const std::vector<PartitionReplica>& target,
-                               v1::MoveReason reason) const {
+                               const std::vector<PartitionReplica>& target, v1::MoveReason reason) {
     v1::MoveDescription move;
     move.set_topic(metadata_.topics->at(id.topic)->name);
     move.set_partition(id.index.value());
     move.set_reason(reason);
     for (const BrokerId broker : PreviousBrokers(partition)) move.add_from(broker.value());
     for (const PartitionReplica& replica : target) move.add_to(replica.broker.value());
-    const bool is_by_operator = reason == v1::MOVE_REASON_OPERATOR;
-    move.set_bytes_per_second(!is_by_operator  ? metadata_.balance->Limit()
-                              : partition.move ? partition.move->bytes_per_second
-                                               : 0);
+    move.set_bytes_per_second(LimitOf(id, partition, reason));
     return move;
+  }
+
+  uint64_t LimitOf(const PartitionId& id, const Partition& partition, v1::MoveReason reason) {
+    if (reason != v1::MOVE_REASON_OPERATOR) return metadata_.balance->Limit();
+    if (!partition.move) return 0;
+    return partition.move->follows_kafka_throttle ? kafka_throttle_.LowestLimit(id, partition)
+                                                  : partition.move->bytes_per_second;
   }
 
   void SetDirectory(const PartitionReplica& future, v1::MoveDescription& move) const {
@@ -183,6 +187,7 @@ class StatusBuilder {
 
   const MetadataContents& metadata_;
   const LoadTracker& loads_;
+  KafkaThrottle kafka_throttle_{metadata_};
   std::map<BrokerId, v1::BrokerLoad> brokers_;
   // The bytes per second of all copies.
   double growth_ = 0;

@@ -28,7 +28,7 @@ LIBRARIES = [
 ]
 
 COMMON = [
-    r"common/(base/(types|random|error|buffer|bytes)|data/(metadata|config|record|feature))/[a-z0-9_]+\.h",
+    r"common/(base/(types|random|error|buffer|bytes)|data/(metadata|config|record|feature|throttle))/[a-z0-9_]+\.h",
 ]
 
 # Messages, but no services.
@@ -54,6 +54,7 @@ CORES = {
     "broker/transaction": [r"broker/(coordinator|transaction)/.*\.h"],
     # Several state machines use the metadata image, so the same rules apply to it.
     "common/data/metadata": [r"common/.*\.h"],
+    "common/data/throttle": [],
 }
 
 TEST_FILE = re.compile(r"(_test|_harness|testing|test_cluster|test_\w+)\.(cc|h)$")

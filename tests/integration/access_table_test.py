@@ -36,7 +36,7 @@ KAFKA_RULES = {
     ("transactional-id", "write"): "AddPartitionsToTxn AddOffsetsToTxn TxnOffsetCommit EndTxn",
     ("transactional-id", "describe"): "DescribeTransactions ListTransactions",
     ("cluster", "alter"): "ElectLeaders AlterPartitionReassignments UnregisterBroker CreateAcls "
-                          "DeleteAcls AlterUserScramCredentials WriteTxnMarkers",
+                          "DeleteAcls AlterUserScramCredentials WriteTxnMarkers AlterReplicaLogDirs",
     ("cluster", "describe"): "DescribeLogDirs DescribeQuorum ListPartitionReassignments DescribeAcls "
                              "DescribeUserScramCredentials",
     ("cluster", "describe-configs"): "DescribeClientQuotas",

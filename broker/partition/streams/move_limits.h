@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/data/metadata/image.h"
+#include "common/data/throttle/kafka_throttle.h"
 
 namespace conclave::broker {
 
@@ -24,7 +25,7 @@ class MoveLimits {
 
  private:
   // Returns 0 if there is no limit.
-  uint64_t LimitOf(const PartitionId& id) const;
+  uint64_t LimitOf(const PartitionId& id, BrokerId receiver);
   void CountCopies();
 
   const MetadataImage& image_;
@@ -32,6 +33,8 @@ class MoveLimits {
   std::optional<MetadataPosition> counted_at_;
   std::map<std::pair<BrokerId, uint64_t>, int> sending_;
   std::map<std::pair<BrokerId, uint64_t>, int> receiving_;
+  // Kafka's throttle settings in the same image.
+  std::optional<KafkaThrottle> kafka_throttle_;
 };
 
 }  // namespace conclave::broker

@@ -20,13 +20,18 @@ Partition Moving(v1::MoveReason reason, uint64_t limit) {
   return partition;
 }
 
-TEST(MoveLimitsTest, OnlyNewReplicasAreLimitedAndEqualLimitsAreShared) {
+BatchOf ThreeBrokersAt(FeatureLevel level) {
   BatchOf batch;
   batch.Cluster(ClusterId::FromRandom(1, 1));
-  v1::FeatureLevelRecord& level = *batch.Add().mutable_feature_level();
-  level.set_feature_level(kBalanceLevel);
-  level.set_required_level(kBalanceLevel);
+  v1::FeatureLevelRecord& record = *batch.Add().mutable_feature_level();
+  record.set_feature_level(level);
+  record.set_required_level(level);
   for (int id = 1; id <= 3; ++id) batch.Register(id).Fenced(id, 1, false);
+  return batch;
+}
+
+TEST(MoveLimitsTest, OnlyNewReplicasAreLimitedAndEqualLimitsAreShared) {
+  BatchOf batch = ThreeBrokersAt(kBalanceLevel);
   Partition below_minimum = Moving(v1::MOVE_REASON_REPAIR, 0);
   below_minimum.isr.pop_back();
   batch.Topic(TopicNumber(1), "t");
@@ -46,6 +51,30 @@ TEST(MoveLimitsTest, OnlyNewReplicasAreLimitedAndEqualLimitsAreShared) {
   EXPECT_EQ(rate(0, 2), std::nullopt);
   EXPECT_EQ(rate(2, 3), BalanceState::kDefaultBytesPerSecond);
   EXPECT_EQ(rate(3, 3), std::nullopt);
+}
+
+TEST(MoveLimitsTest, OnlyAMoveOfAKafkaClientFollowsKafkasSettings) {
+  const TopicId topic = TopicNumber(1);
+  Partition moving = Moving(v1::MOVE_REASON_OPERATOR, 0);
+  BatchOf batch = ThreeBrokersAt(kLiveThrottleLevel);
+  batch.Topic(topic, "t").Whole(topic, 0, moving);
+  moving.move->follows_kafka_throttle = true;
+  batch.Whole(topic, 1, moving).TopicConfig(topic, "leader.replication.throttled.replicas", "*");
+  MetadataImage image;
+  ASSERT_EQ(image.Apply({LogIndex(1), Term(1)}, batch.batch()), absl::OkStatus());
+
+  MoveLimits limits(image);
+  for (const std::optional<int> rate : {std::optional(1'000), {50}, {}}) {
+    BatchOf change;
+    v1::ConfigRecord& setting = *change.Add().mutable_config();
+    setting.set_resource(v1::CONFIG_RESOURCE_BROKER);
+    setting.set_resource_name("1");
+    setting.set_key("leader.replication.throttled.rate");
+    if (rate) setting.set_value(std::to_string(*rate));
+    ASSERT_EQ(image.Apply({image.position().index + 1, Term(1)}, change.batch()), absl::OkStatus());
+    EXPECT_EQ(limits.RateOf({topic, PartitionIndex(0)}, BrokerId(3)), std::nullopt);
+    EXPECT_EQ(limits.RateOf({topic, PartitionIndex(1)}, BrokerId(3)), rate);
+  }
 }
 
 }  // namespace

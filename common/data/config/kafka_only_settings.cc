@@ -35,16 +35,16 @@ SettingDefinition IgnoredInteger(const char* key, int64_t default_value, int64_t
 SettingDefinition ThrottledReplicas(const char* key) {
   auto definition = WithoutEffect(key, SettingType::kText, "", "");
   definition.documentation =
-      "Set by Kafka's reassignment tool. It limits only moves that a Kafka client starts later.";
+      "Set by Kafka's reassignment tool. It limits only moves that a Kafka client has started.";
   return definition;
 }
 
-SettingDefinition ThrottleRate(const char* key) {
+SettingDefinition ThrottleRate(const char* key, FeatureLevel level) {
   auto definition = Live(SettingScope::kOneBroker,
                          BytesSetting(key, INT64_MAX, 1, INT64_MAX,
                                       "Bytes per second, set by Kafka's reassignment tool. It "
-                                      "limits only moves that a Kafka client starts later."));
-  definition.level = kBalanceLevel;
+                                      "limits only moves that a Kafka client has started."));
+  definition.level = level;
   return definition;
 }
 
@@ -56,8 +56,9 @@ std::vector<SettingDefinition> KafkaOnlyBrokerSettings() {
   };
   constexpr char kThreads[] = "broker.threads decides the number of threads";
   return {
-      ThrottleRate("leader.replication.throttled.rate"),
-      ThrottleRate("follower.replication.throttled.rate"),
+      ThrottleRate("leader.replication.throttled.rate", kBalanceLevel),
+      ThrottleRate("follower.replication.throttled.rate", kBalanceLevel),
+      ThrottleRate("replica.alter.log.dirs.io.max.bytes.per.second", kLiveThrottleLevel),
       ignored("background.threads", 10, kThreads),
       ignored("log.cleaner.threads", 1, kThreads),
       ignored("num.io.threads", 8, kThreads),

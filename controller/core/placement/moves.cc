@@ -1,5 +1,6 @@
 #include "controller/core/placement/moves.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -11,8 +12,8 @@ namespace conclave::controller {
 namespace {
 
 // Returns a move whose cancellation restores the state from before all moves that it replaces.
-PartitionMove NextMove(const Partition& before, v1::MoveReason reason, uint64_t bytes_per_second) {
-  return {reason, bytes_per_second, PreviousBrokers(before),
+PartitionMove NextMove(const Partition& before, v1::MoveReason reason) {
+  return {reason, /*bytes_per_second=*/0, PreviousBrokers(before),
           before.move ? before.move->was_placed_by_hand : before.is_placed_by_hand};
 }
 
@@ -36,29 +37,37 @@ std::vector<BrokerId> PreviousBrokers(const Partition& partition) {
 }
 
 Partition BeginMove(const MetadataImage& image, const Partition& before,
-                    std::vector<PartitionReplica> target, v1::MoveReason reason,
-                    uint64_t bytes_per_second) {
+                    std::vector<PartitionReplica> target, v1::MoveReason reason) {
   for (PartitionReplica& replica : target) {
     if (before.HasReplica(replica.broker)) replica.directory = before.DirectoryOn(replica.broker);
   }
   Partition after = BeginReassignment(before, target);
   after.move.reset();
   if (after.IsReassigned() && image.feature_level() >= kBalanceLevel)
-    after.move = NextMove(before, reason, bytes_per_second);
+    after.move = NextMove(before, reason);
   MaybeFinishReassignment(
       before, [&](BrokerId broker) { return image.FindBroker(broker)->IsEligible(); }, after);
   return after;
 }
 
 Partition BeginDirectoryMove(const Partition& before, const PartitionReplica& future,
-                             v1::MoveReason reason, uint64_t bytes_per_second) {
+                             v1::MoveReason reason) {
   Partition after = before;
   after.move.reset();
   if (future.directory == before.DirectoryOn(future.broker)) return after;
-  after.move = NextMove(before, reason, bytes_per_second);
+  after.move = NextMove(before, reason);
   after.move->future = future;
   // What an earlier future replica has acknowledged must not count for this one.
   if (before.future() == nullptr || *before.future() != future) ++after.leader_epoch;
+  return after;
+}
+
+Partition RedirectNewReplica(const Partition& before, const PartitionReplica& replica) {
+  Partition after = before;
+  *std::ranges::find(after.replicas, replica.broker, &PartitionReplica::broker) = replica;
+  after.is_placed_by_hand = true;
+  // What the abandoned copy has acknowledged must not count for the new one.
+  ++after.leader_epoch;
   return after;
 }
 
@@ -71,7 +80,7 @@ void FinishDirectoryMove(Partition& partition) {
 
 Partition CancelMove(const MetadataImage& image, const Partition& before) {
   if (!before.IsMoving()) return before;
-  const PartitionMove move = NextMove(before, v1::MOVE_REASON_OPERATOR, 0);
+  const PartitionMove move = NextMove(before, v1::MOVE_REASON_OPERATOR);
   std::vector<PartitionReplica> target;
   for (const BrokerId broker : move.previous) target.push_back({broker, DirectoryId()});
   Partition after = BeginMove(image, before, std::move(target), move.reason);

@@ -20,15 +20,18 @@ absl::Status CheckBalanceLevel(const MetadataImage& image, const char* feature);
 std::vector<BrokerId> PreviousBrokers(const Partition& partition);
 
 // Returns the partition at the start of a move to the brokers of `target`, which may end at once.
-// A broker that already has a replica keeps its directory. `bytes_per_second` is 0 for no limit.
+// A broker that already has a replica keeps its directory.
 Partition BeginMove(const MetadataImage& image, const Partition& before,
-                    std::vector<PartitionReplica> target, v1::MoveReason reason,
-                    uint64_t bytes_per_second = 0);
+                    std::vector<PartitionReplica> target, v1::MoveReason reason);
 
 // Returns the partition at the start of a move of one replica to the directory of `future`. The
 // partition must not be reassigned, and the cluster must have kBalanceLevel.
 Partition BeginDirectoryMove(const Partition& before, const PartitionReplica& future,
-                             v1::MoveReason reason, uint64_t bytes_per_second = 0);
+                             v1::MoveReason reason);
+
+// Restarts the copy of a replica that a reassignment adds, in another directory of its broker. The
+// replica must not be electable, because the broker deletes what it has copied so far.
+Partition RedirectNewReplica(const Partition& before, const PartitionReplica& replica);
 
 // Lets the future replica replace the present one. It must have all committed records.
 void FinishDirectoryMove(Partition& partition);

@@ -10,11 +10,11 @@
 #include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/data/throttle/kafka_throttle.h"
 #include "controller/core/base/batch_builder.h"
 #include "controller/core/base/broker_records.h"
 #include "controller/core/base/named_partitions.h"
 #include "controller/core/placement/directory_chooser.h"
-#include "controller/core/placement/kafka_throttle.h"
 #include "controller/core/placement/moves.h"
 #include "controller/core/placement/placement.h"
 #include "controller/core/placement/rack_rule.h"
@@ -96,28 +96,42 @@ class Reassigner {
                                     : absl::OkStatus();
   }
 
-  uint64_t LimitOf(const Partition& before) const {
-    if (request_.has_bytes_per_second()) return request_.bytes_per_second();
-    return before.move ? before.move->bytes_per_second : 0;
+  // Sets the limit of the move in `after`, if there is such a move.
+  void SetLimit(const PartitionId& id, const Partition& before, Partition& after) const {
+    if (!after.move) return;
+    PartitionMove& move = *after.move;
+    if (request_.uses_kafka_throttle()) {
+      // Older brokers know only a fixed limit.
+      move.follows_kafka_throttle = image_.feature_level() >= kLiveThrottleLevel;
+      move.bytes_per_second =
+          move.follows_kafka_throttle ? 0 : KafkaThrottle(image_.contents()).LowestLimit(id, after);
+    } else if (request_.has_bytes_per_second()) {
+      move.follows_kafka_throttle = false;
+      move.bytes_per_second = request_.bytes_per_second();
+    } else if (before.move) {
+      move.follows_kafka_throttle = before.move->follows_kafka_throttle;
+      move.bytes_per_second = before.move->bytes_per_second;
+    }
   }
 
   absl::StatusOr<Partition> MoveToBrokers(const PartitionId& id, const Partition& before) {
     const bool is_named = !request_.brokers().empty();
     ASSIGN_OR_RETURN(const auto brokers, is_named ? Named() : Choose(id, before));
-    if (!is_named &&
+    // Kafka's tool names the present brokers before each request for a move between directories.
+    const bool may_continue =
+        !is_named || (request_.uses_kafka_throttle() && before.future() != nullptr);
+    if (may_continue &&
         std::ranges::equal(brokers, before.Target(), {}, {}, &PartitionReplica::broker)) {
       Partition same = before;
-      if (same.move && same.move->reason == v1::MOVE_REASON_OPERATOR)
-        same.move->bytes_per_second = LimitOf(before);
+      if (same.move && same.move->reason == v1::MOVE_REASON_OPERATOR) SetLimit(id, before, same);
       return same;
     }
     std::vector<PartitionReplica> target;
     for (const BrokerId broker : brokers) {
       ASSIGN_OR_RETURN(target.emplace_back(), ReplicaOn(id, before, broker));
     }
-    Partition after = BeginMove(image_, before, target, reason_, LimitOf(before));
-    if (after.move && request_.uses_kafka_throttle())
-      after.move->bytes_per_second = KafkaThrottleOf(image_, id, after);
+    Partition after = BeginMove(image_, before, target, reason_);
+    SetLimit(id, before, after);
     if (is_named && image_.feature_level() >= kBalanceLevel) after.is_placed_by_hand = true;
     return after;
   }
@@ -141,12 +155,16 @@ class Reassigner {
     }
     if (!before.HasReplica(broker)) return before;
     if (before.IsReassigned() || (before.IsMoving() && before.future()->broker != broker)) {
+      if (before.DirectoryOn(broker) == directory->id) return before;
+      if (before.IsBeingAdded(broker) && !before.IsElectable(broker))
+        return RedirectNewReplica(before, {broker, directory->id});
       return MakeError(v1::INVALID_REQUEST,
                        absl::StrCat(NameOf(id),
                                     " is already moving. Wait for that, or cancel it with "
                                     "'conclave topic reassign --cancel'"));
     }
-    Partition after = BeginDirectoryMove(before, {broker, directory->id}, reason_, LimitOf(before));
+    Partition after = BeginDirectoryMove(before, {broker, directory->id}, reason_);
+    SetLimit(id, before, after);
     after.is_placed_by_hand = true;
     return after;
   }

@@ -138,6 +138,23 @@ TEST_P(BalanceScenario, AMoveBetweenDirectoriesSurvivesPowerLossAtAnyMoment) {
   ExpectWholeAndNothingLost();
 }
 
+TEST_P(BalanceScenario, ANewReplicaChangesItsDirectoryWhileItCopies) {
+  CreateAndFill();
+  int broker = kFirstBroker;
+  while (State().HasReplica(BrokerId(broker))) ++broker;
+  v1::ReassignPartitionsRequest request;
+  request.set_topic("t");
+  for (const int each : {Leader(), Follower(), broker}) request.add_brokers(each);
+  request.set_bytes_per_second(20'000);
+  ASSERT_EQ(cluster_.Reassign(request), "");
+  cluster_.RunFor(Duration::Milliseconds(cluster_.random().Between(0, 2'000)));
+  const int from = DiskOf(broker);
+  MoveToOtherDirectory(broker, 20'000);
+  ASSERT_TRUE(SendUntil([&] { return !State().IsMoving() && !HasLogIn(broker, from); }));
+  EXPECT_TRUE(HasLogIn(broker, 1 - from));
+  ExpectWholeAndNothingLost();
+}
+
 TEST_P(BalanceScenario, MovesOfTheOnlyReplicaLoseNoRecordsOfAcksOne) {
   ASSERT_EQ(cluster_.CreateTopic("t", 1, 1), "");
   bool is_sending = true;
