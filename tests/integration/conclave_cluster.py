@@ -85,7 +85,8 @@ class Cluster:
         names = [node["name"] for node in self.description["nodes"] if node["role"] == "broker"]
         self.must("cluster", "kill", *names, "--signal", "TERM", "--dir", self.dir)
         for name in names:
-            self.configure(name, "broker.id =", f"broker.threads = {shards}\nbroker.id =")
+            self.configure(name, "broker.id =", f"broker.threads = {shards}\n"
+                           "group.initial.rebalance.delay.ms = 500\nbroker.id =")
         self.description["nodes"] = self.json("cluster", "start", "--dir", self.dir,
                                               *([] if self.console else ["--no-console"]))["nodes"]
 

@@ -30,6 +30,7 @@ class TlsCluster:
         controllers = ",".join(node.address for node in self.controllers)
         self.brokers = [
             Node(self, "broker", i + 1, {"controllers": controllers,
+                                         "group.initial.rebalance.delay.ms": 500,
                                          "kafka.listener": next(self.addresses)}).format()
             for i in range(brokers)]
         for node in self.nodes:

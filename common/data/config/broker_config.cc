@@ -306,9 +306,9 @@ const SettingsSchema& BrokerSettings() {
                                 "left, and the offsets of a topic that no member reads any more.")),
             Live(kBrokers,
                  MillisecondsSetting(
-                     "group.initial.rebalance.delay.ms", 500, 0, 3600000,
+                     "group.initial.rebalance.delay.ms", 3000, 0, 3600000,
                      "An empty group of Kafka's classic protocol waits this long after each new "
-                     "member before its first rebalance. Kafka's default is 3000.")),
+                     "member before its first rebalance.")),
             Live(kBrokers,
                  MillisecondsSetting("transaction.max.timeout.ms", 15 * 60 * 1000, 1, INT32_MAX,
                                      "The longest timeout that a producer may choose for its "

@@ -97,7 +97,8 @@ class ConclaveCluster(_Cluster):
         self.brokers = {node["id"]: node["kafka"] for node in nodes if node["role"] == "broker"}
         self._run("stop")
         for broker in self.brokers:
-            self._configure(broker, {"broker.threads": _SHARDS, **settings})
+            self._configure(broker, {"broker.threads": _SHARDS,
+                                     "group.initial.rebalance.delay.ms": 500, **settings})
         self._run("start", "--no-console")
         self._wait_until_ready()
 

@@ -43,6 +43,8 @@ class Node:
             self.settings["bucket.allowed"] = self._cluster.store.allowed
             # A larger cache would fill during the whole soak, which looks like a leak.
             self.settings["bucket.cache.bytes"] = "4MiB"
+            # This setting is as old as the bucket.
+            self.settings["group.initial.rebalance.delay.ms"] = 500
         config = self.directory / "conclave.toml"
         config.write_text("".join(f'"{key}" = {json.dumps(value, default=str)}\n'
                                   for key, value in self.settings.items()))
