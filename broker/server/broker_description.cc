@@ -158,6 +158,8 @@ void AddDynamicSettings(const MetadataImage& image, BrokerId self,
                                               image.ClusterConfigs().end());
   response.mutable_own_settings()->insert(image.ConfigsOf(self).begin(),
                                           image.ConfigsOf(self).end());
+  for (const auto& [group, settings] : image.group_configs())
+    response.add_groups_with_settings(group);
 }
 
 }  // namespace conclave::broker

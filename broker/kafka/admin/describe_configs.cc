@@ -149,6 +149,24 @@ bool IsKnownResource(int8_t type) {
          type == kClientMetricsResource || type == kGroupResource;
 }
 
+// A request for all types leaves the groups out if the user may not list them.
+bool ListsGroups(const std::vector<int8_t>& types, Exchange& exchange) {
+  if (!types.empty()) return std::ranges::count(types, kGroupResource) > 0;
+  return exchange.connection().access.permissions().Allows(v1::ACL_OPERATION_DESCRIBE_CONFIGS,
+                                                           v1::RESOURCE_TYPE_CLUSTER, "");
+}
+
+Future<absl::Status> AddGroupsWithSettings(Exchange& exchange,
+                                           ListConfigResourcesResponse& response) {
+  v1::DescribeBrokerRequest request;
+  request.set_with_settings(true);
+  const auto broker = co_await exchange.Call(admin_methods::kDescribeBroker, std::move(request));
+  if (!broker.ok()) co_return broker.status();
+  for (const std::string& group : broker->groups_with_settings())
+    response.config_resources.push_back({group, kGroupResource});
+  co_return absl::OkStatus();
+}
+
 }  // namespace
 
 Future<DescribeConfigsResponse> HandleDescribeConfigs(DescribeConfigsRequest request,
@@ -202,6 +220,11 @@ Future<ListConfigResourcesResponse> HandleListConfigResources(ListConfigResource
     if (IsKnownResource(type)) continue;
     response.error_code = exchange.Report(ErrorCode::kUnsupportedVersion);
     co_return response;
+  }
+  if (ListsGroups(types, exchange)) {
+    const absl::Status listed = co_await AddGroupsWithSettings(exchange, response);
+    response.error_code = exchange.Report(listed);
+    if (!listed.ok()) co_return response;
   }
   v1::GetMetadataRequest native;
   native.set_all_topics(types.empty() || std::ranges::count(types, kTopicResource) > 0);

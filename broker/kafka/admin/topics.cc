@@ -163,6 +163,12 @@ Future<absl::Status> AddPartitions(const CreatePartitionsRequest& request,
     co_return MakeError(v1::INVALID_PARTITIONS, absl::StrCat("topic ", asked.name, " already has ",
                                                              asked.count, " partitions"));
   }
+  if (asked.assignments && asked.assignments->empty() &&
+      asked.count > found->topics(0).partitions_size()) {
+    co_return MakeError(
+        v1::INVALID_REPLICA_ASSIGNMENT,
+        "the list of assignments is empty; give one for each new partition, or null");
+  }
   v1::CreatePartitionsRequest native;
   native.set_topic(asked.name);
   native.set_partitions(asked.count);

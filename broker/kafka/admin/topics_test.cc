@@ -33,6 +33,21 @@ TEST_F(KafkaTopicsTest, CreatesTheValidTopicsOfARequestAndAnswersEachNameOnce) {
   EXPECT_EQ(created.configs().at("cleanup.policy"), "compact,delete");
 }
 
+TEST_F(KafkaTopicsTest, NewPartitionsNeedAllTheirAssignmentsOrNull) {
+  Provide(admin_methods::kDescribeTopics, [](const auto&) {
+    v1::DescribeTopicsResponse response;
+    response.add_topics()->add_partitions();
+    return response;
+  });
+  Provide(admin_methods::kCreatePartitions,
+          [](const auto&) { return v1::CreatePartitionsResponse(); });
+  CreatePartitionsRequest request;
+  request.topics = {{"t", 2, std::nullopt}};
+  EXPECT_EQ(Ask(3, request).results.at(0).error_code, ErrorCode::kNone);
+  request.topics[0].assignments.emplace();
+  EXPECT_EQ(Ask(3, request).results.at(0).error_code, ErrorCode::kInvalidReplicaAssignment);
+}
+
 }  // namespace
 
 }  // namespace conclave::kafka

@@ -37,19 +37,22 @@ bool ReadLibrary(int16_t version, Reader& body, ConnectionAccess& access) {
 }
 
 void AddFeatures(const Environment& environment, ApiVersionsResponse& response) {
-  // Clients choose their transaction protocol by this feature (KIP-890).
-  constexpr char kName[] = "transaction.version";
   const FeatureLevel level = environment.addresses.feature_level();
   if (level < kTransactionLevel) return;
-  const auto version = static_cast<int16_t>(environment.transaction_version);
-  response.supported_features.push_back({kName, 1, 2});
-  response.finalized_features.push_back({kName, version, version});
   response.finalized_features_epoch = level;
-  if (level < kShareLevel) return;
+  const auto add = [&](const char* name, int16_t lowest, int16_t highest, int16_t in_use) {
+    response.supported_features.push_back({name, lowest, highest});
+    response.finalized_features.push_back({name, in_use, in_use});
+  };
+  // Tools take the release of Kafka from this feature. The number stands for 4.4-IV2.
+  constexpr int16_t kMetadataVersion = 33;
+  add("metadata.version", kMetadataVersion, kMetadataVersion, kMetadataVersion);
+  // Version 1 of groups has the protocol of KIP-848.
+  add("group.version", 1, 1, 1);
+  // Clients choose their transaction protocol by this feature (KIP-890).
+  add("transaction.version", 1, 2, static_cast<int16_t>(environment.transaction_version));
   // Version 2 of share groups has dead letters (KIP-1191).
-  constexpr char kShareName[] = "share.version";
-  response.supported_features.push_back({kShareName, 1, 2});
-  response.finalized_features.push_back({kShareName, 2, 2});
+  if (level >= kShareLevel) add("share.version", 1, 2, 2);
 }
 
 }  // namespace

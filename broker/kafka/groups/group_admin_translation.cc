@@ -1,7 +1,9 @@
 #include "broker/kafka/groups/group_admin_translation.h"
 
 #include <algorithm>
+#include <map>
 #include <string>
+#include <vector>
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
@@ -37,15 +39,34 @@ v1::DescribeGroupsRequest DescribeRequestFor(const std::vector<std::string>& gro
   return describe;
 }
 
+// Kafka's tools print the text of GROUP_ID_NOT_FOUND, and scripts look for it, so it is Kafka's.
 absl::Status StatusOfGroup(const absl::StatusOr<v1::DescribeGroupsResponse>& result, int index) {
-  return result.ok() ? StatusFromError(result->groups(index).error()) : result.status();
+  if (!result.ok()) return result.status();
+  const v1::GroupDescription& group = result->groups(index);
+  if (group.error().code() != v1::GROUP_ID_NOT_FOUND) return StatusFromError(group.error());
+  return MakeError(v1::GROUP_ID_NOT_FOUND, absl::StrCat("Group ", group.group(), " not found."));
 }
 
 // After this error, clients ask again with the API for another type of group.
-absl::Status WrongGroupType(const v1::GroupDescription& group) {
+absl::Status WrongGroupType(const v1::GroupDescription& group, const char* wanted_type) {
   return MakeError(v1::GROUP_ID_NOT_FOUND,
-                   absl::StrCat("group ", group.group(), " is a ",
-                                group.type().empty() ? "classic" : group.type(), " group"));
+                   absl::StrCat("Group ", group.group(), " is not a ", wanted_type, " group."));
+}
+
+// Returns the assignment of a member together with the partitions that it has not revoked yet.
+std::vector<v1::GroupTopicPartitions> OwnedPartitions(const v1::MemberDescription& member) {
+  std::vector<v1::GroupTopicPartitions> owned(member.assignment().begin(),
+                                              member.assignment().end());
+  std::map<std::string, size_t> places;
+  for (size_t i = 0; i < owned.size(); ++i) places[owned[i].topic_id()] = i;
+  for (const v1::GroupTopicPartitions& topic : member.revoking()) {
+    const auto place = places.find(topic.topic_id());
+    v1::GroupTopicPartitions& merged =
+        place == places.end() ? owned.emplace_back() : owned[place->second];
+    merged.MergeFrom(topic);
+    std::sort(merged.mutable_partitions()->begin(), merged.mutable_partitions()->end());
+  }
+  return owned;
 }
 
 DescribeGroupsResponse::Member ClassicMemberOf(const v1::GroupDescription& group,
@@ -58,7 +79,7 @@ DescribeGroupsResponse::Member ClassicMemberOf(const v1::GroupDescription& group
   subscription.topics.assign(member.topics().begin(), member.topics().end());
   out.member_metadata = WriteEmbedded(0, subscription);
   ConsumerProtocolAssignment assignment;
-  for (const v1::GroupTopicPartitions& topic : member.assignment()) {
+  for (const v1::GroupTopicPartitions& topic : OwnedPartitions(member)) {
     assignment.assigned_partitions.push_back(
         {topic.topic(), {topic.partitions().begin(), topic.partitions().end()}});
   }
@@ -83,12 +104,13 @@ ConsumerGroupDescribeResponse::Member ConsumerMemberOf(const v1::MemberDescripti
   return {.member_id = member.member_id(),
           .instance_id = NullIfEmpty(member.instance_id()),
           .rack_id = NullIfEmpty(member.rack_id()),
-          .member_epoch = member.member_epoch(),
+          // In Kafka, a member stays behind the epoch of its group until it has revoked.
+          .member_epoch = member.member_epoch() - (member.revoking().empty() ? 0 : 1),
           .client_id = member.client_id(),
           .client_host = KafkaHostOf(member),
           .subscribed_topic_names = {member.topics().begin(), member.topics().end()},
-          .subscribed_topic_regex = NullIfEmpty(member.topic_pattern()),
-          .assignment = DescribedAssignment(member.assignment()),
+          .subscribed_topic_regex = member.topic_pattern(),
+          .assignment = DescribedAssignment(OwnedPartitions(member)),
           .target_assignment = DescribedAssignment(member.target()),
           .member_type = member.is_classic() ? kClassicMemberType : kConsumerMemberType};
 }
@@ -112,7 +134,8 @@ Response DescribeGroupsOfType(const char* type, const std::vector<std::string>& 
     auto& out = response.groups.emplace_back();
     out.group_id = names[static_cast<size_t>(i)];
     absl::Status status = StatusOfGroup(result, i);
-    if (status.ok() && result->groups(i).type() != type) status = WrongGroupType(result->groups(i));
+    if (status.ok() && result->groups(i).type() != type)
+      status = WrongGroupType(result->groups(i), type);
     if (!status.ok()) {
       out.error_code = GroupErrorOf(status);
       out.error_message = std::string(status.message());
@@ -149,7 +172,7 @@ DescribeGroupsResponse ToKafka(const DescribeGroupsRequest& request, int16_t ver
     out.group_id = request.groups[static_cast<size_t>(i)];
     absl::Status status = StatusOfGroup(result, i);
     if (status.ok() && result->groups(i).type() == kShareGroupType)
-      status = WrongGroupType(result->groups(i));
+      status = WrongGroupType(result->groups(i), "classic");
     if (!status.ok()) {
       const bool is_missing = ErrorCodeOf(status) == v1::GROUP_ID_NOT_FOUND;
       if (is_missing) out.group_state = "Dead";

@@ -67,6 +67,19 @@ TEST(GroupAdminTranslation, ListFiltersIgnoreCase) {
   EXPECT_TRUE(listed({{"Stable"}, {"classic"}}).empty());
 }
 
+TEST(GroupAdminTranslation, AMemberOwnsAPartitionUntilItHasRevokedIt) {
+  v1::DescribeGroupsResponse native = ThreeGroups();
+  v1::MemberDescription& stuck = *native.mutable_groups(2)->mutable_members(0);
+  stuck.set_member_epoch(5);
+  *stuck.mutable_target() = *stuck.mutable_revoking() = stuck.assignment();
+  stuck.mutable_revoking(0)->set_partitions(0, 1);
+  const ConsumerGroupDescribeRequest request{.group_ids = {"a", "b", "c"}};
+  const auto member = ToKafka(request, 1, native).groups.at(2).members.at(0);
+  EXPECT_EQ(member.assignment.topic_partitions.at(0).partitions, (std::vector{1, 4}));
+  EXPECT_EQ(member.target_assignment.topic_partitions.at(0).partitions, std::vector{4});
+  EXPECT_EQ(member.member_epoch, 4);
+}
+
 }  // namespace
 
 }  // namespace conclave::kafka

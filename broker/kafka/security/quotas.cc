@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -29,7 +30,6 @@ constexpr double kRequestsPerPercent = 100;
 constexpr int8_t kMatchName = 0;
 constexpr int8_t kMatchDefault = 1;
 constexpr int8_t kMatchAny = 2;
-constexpr size_t kMaxQuotaComponents = 2;
 
 absl::Status InvalidQuota(std::string why) {
   return MakeError(v1::INVALID_REQUEST, std::move(why));
@@ -111,6 +111,21 @@ DescribeClientQuotasResponse::Entry ToQuotaEntry(const v1::Quota& quota) {
   return entry;
 }
 
+absl::Status CheckQuotaFilter(const DescribeClientQuotasRequest& request) {
+  std::set<std::string> types;
+  for (const auto& component : request.components) {
+    const std::string& type = component.entity_type;
+    if (type != kUserEntity && type != kClientEntity && type != kIpEntity)
+      return MakeError(v1::UNSUPPORTED_VERSION,
+                       "quotas have only the types user, client-id and ip");
+    if (!types.insert(type).second)
+      return InvalidQuota(absl::StrCat("the filter names the type ", type, " twice"));
+  }
+  if (types.size() == 1 || !types.contains(kIpEntity)) return absl::OkStatus();
+  return InvalidQuota(
+      "Invalid entity filter component combination: a filter for ip cannot name another type");
+}
+
 bool IsSelected(const DescribeClientQuotasRequest& request,
                 const DescribeClientQuotasResponse::Entry& entry) {
   if (request.strict && entry.entity.size() != request.components.size()) return false;
@@ -130,10 +145,8 @@ bool IsSelected(const DescribeClientQuotasRequest& request,
 Future<DescribeClientQuotasResponse> HandleDescribeClientQuotas(DescribeClientQuotasRequest request,
                                                                 Exchange& exchange) {
   DescribeClientQuotasResponse response;
-  if (request.components.size() > kMaxQuotaComponents) {
-    exchange.SetError(response, InvalidQuota("a filter names at most one user and one client id"));
-    co_return response;
-  }
+  exchange.SetError(response, CheckQuotaFilter(request));
+  if (response.error_code != ErrorCode::kNone) co_return response;
   v1::DescribeQuotasRequest native;
   const auto found = co_await exchange.Call(security_methods::kDescribeQuotas, std::move(native));
   exchange.SetError(response, found.status());

@@ -51,6 +51,17 @@ TEST_F(KafkaQuotasTest, TranslatesTheLimitsForRequestsAndConnections) {
             "changes { entity { ip: \"10.0.0.1\" } connections_per_second: 7 }");
 }
 
+TEST_F(KafkaQuotasTest, RefusesAFilterThatNoQuotaCanMatch) {
+  const auto error_with_user_and = [&](const char* type) {
+    DescribeClientQuotasRequest request;
+    request.components = {{"user", 0, "a"}, {type, 0, "b"}};
+    return Ask(1, request).error_code;
+  };
+  EXPECT_EQ(error_with_user_and("rack"), ErrorCode::kUnsupportedVersion);
+  EXPECT_EQ(error_with_user_and("user"), ErrorCode::kInvalidRequest);
+  EXPECT_EQ(error_with_user_and("ip"), ErrorCode::kInvalidRequest);
+}
+
 }  // namespace
 
 }  // namespace conclave::kafka

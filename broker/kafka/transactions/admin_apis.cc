@@ -75,7 +75,8 @@ void AddActiveProducers(const v1::PartitionProducers& native,
     out.producer_id = producer.producer_id();
     out.producer_epoch = producer.producer_epoch();
     out.last_sequence = producer.last_sequence();
-    out.coordinator_epoch = -1;
+    // Clients need some epoch to abort an open transaction. WriteTxnMarkers ignores its value.
+    out.coordinator_epoch = producer.has_transaction_start_offset() ? 0 : -1;
     if (producer.has_transaction_start_offset())
       out.current_txn_start_offset = producer.transaction_start_offset();
   }

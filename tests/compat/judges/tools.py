@@ -202,7 +202,8 @@ def kafka_log_dirs(it):
 def kafka_metadata_quorum(it):
     it.run("MetadataQuorumCommand", "describe --status", r"^LeaderId:\s+\d",
            r"^HighWatermark:\s+[1-9]")
-    it.run("MetadataQuorumCommand", "describe --replication --human-readable", r"\sLeader\s*$")
+    it.run("MetadataQuorumCommand", "describe --replication --human-readable", r"\sLeader\s*$",
+           r"^3\s.*\sObserver\s*$")
 
 
 def kafka_cluster(it):
@@ -216,7 +217,9 @@ def kafka_broker_api_versions(it):
 
 
 def kafka_features(it):
-    it.run("FeatureCommand", "describe", r"transaction\.version\s.*FinalizedVersionLevel: 2\s")
+    it.run("FeatureCommand", "describe", r"transaction\.version\s.*FinalizedVersionLevel: 2\s",
+           r"metadata\.version\s.*FinalizedVersionLevel: 4\.4-IV2\s",
+           r"group\.version\s.*FinalizedVersionLevel: 1\s")
 
 
 def kafka_transactions(it):

@@ -146,6 +146,7 @@ def change_topics(it):
     grow("grow unknown topic", 3, name=it.name("none"))
     grow("grow with assignment", 4, [[1]])
     grow("grow with too few assignments", 6, [[1]])
+    grow("grow with no assignments", 6, [])
     grow("grow on unknown broker", 5, [[9]])
     grow("grow with more replicas", 5, [[1, 1]])
     it.ask("grow twice", "create_partitions", 3, timeout=30000,
@@ -175,10 +176,16 @@ def cluster(it):
         it.ask(f"describe endpoint type {endpoint}", "describe_cluster", 1, endpoint_type=endpoint)
     response = it.call("describe_log_dirs", 4, topics=[
         {"topic": topic, "partitions": [0, 1, 5]}, {"topic": it.name("none"), "partitions": [0]}])
+    directory = response["results"][0]["log_dir"]
     for one in response["results"]:
         one.update(log_dir=one["log_dir"][0], total_bytes=one["total_bytes"] > 0,
                    usable_bytes=one["usable_bytes"] > 0)
     it.note("log directories", response)
+    for question, path, name in (("to the same directory", directory, topic),
+                                 ("to an unknown directory", "/none", topic),
+                                 ("an unknown topic", directory, it.name("none"))):
+        it.ask(f"move {question}", "alter_replica_log_dirs", 2,
+               dirs=[{"path": path, "topics": [{"name": name, "partitions": [0]}]}])
     for name, partition in (("__cluster_metadata", 0), ("__cluster_metadata", 1), ("other", 0)):
         response = it.call("describe_quorum", 2, topics=[
             {"topic_name": name, "partitions": [{"partition_index": partition}]}])
