@@ -40,6 +40,16 @@ KAFKA_PYTHON_PACKAGES = ["pytest==8.4.2", "pytest-mock==3.15.1", "pytest-timeout
 # Maven artifacts: name, version and classifier. The group is org.apache.kafka, unless the name has
 # the form GROUP:ARTIFACT.
 KAFKA_JARS = [(name, KAFKA, "") for name in ("kafka_2.13", "kafka-clients", "kafka-tools")]
+KAFKA_TEST_JARS = [
+    *KAFKA_JARS,
+    *((f"kafka-{name}", KAFKA, "")
+      for name in ("test-common-runtime", "test-common-internal-api", "streams")),
+    *((name, KAFKA, "test") for name in ("kafka_2.13", "kafka-server", "kafka-tools")),
+    *((f"kafka-{name}", KAFKA, "test-fixtures")
+      for name in ("clients", "group-coordinator", "metadata", "server", "server-common")),
+    ("org.junit.jupiter:junit-jupiter", "5.14.4", ""),
+    ("org.junit.platform:junit-platform-launcher", "1.14.4", ""),
+    ("org.mockito:mockito-core", "5.20.0", ""), ("org.bouncycastle:bcpkix-jdk18on", "1.78.1", "")]
 # The file connectors and MirrorMaker are not published for 4.4.0, and do not run with its jars.
 CONNECT_JARS = [(name, "4.3.1", "") for name in (
     "connect-runtime", "connect-json", "connect-file", "connect-mirror")]
@@ -161,6 +171,22 @@ def _jars(name, artifacts):
 def kafka_jars():
     """Returns a directory with the jars of Kafka's server and its tools."""
     return _jars("kafka", KAFKA_JARS)
+
+
+def kafka_test_jars():
+    """Returns a directory with the jars of Kafka, of its tests, and of JUnit."""
+    return _jars("kafka-tests", KAFKA_TEST_JARS)
+
+
+def kafka_test_adapter(files):
+    """Returns a directory with the classes of the adapter for Kafka's tests, and with the copies of
+    Kafka's classes that call it."""
+    def fill(directory):
+        jars = kafka_test_jars() / "*"
+        _run(directory, "javac", "-proc:none", "-cp", jars, "-d", directory, *files)
+        _run(directory, "java", "-cp", f"{jars}:{directory}", "conclave.suite.HookWriter", directory)
+
+    return _cached("kafka-adapter", (KAFKA_TEST_JARS, *(it.read_bytes() for it in files)), fill)
 
 
 def old_kafka_jars():

@@ -13,11 +13,13 @@ from processes import ProgramFailed
 _JVM = ["-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData"]
 
 
-def java(main, *arguments, log_level="warn", jars=None, classes=None):
+def java(main, *arguments, log_level="warn", jars=None, classes=None, properties=None):
     """Returns the command that runs a class from Kafka's jars, or a source file that uses them.
-    `classes` is a directory with more classes."""
-    path = [(jars or install.kafka_jars()) / "*", *([classes] if classes else [])]
+    `classes` is a directory with more classes, which hide those of the jars. `properties` are
+    system properties."""
+    path = [*([classes] if classes else []), (jars or install.kafka_jars()) / "*"]
     return ["java", *_JVM, f"-Dorg.slf4j.simpleLogger.defaultLogLevel={log_level}",
+            *(f"-D{key}={value}" for key, value in (properties or {}).items()),
             "-Dorg.slf4j.simpleLogger.showDateTime=true", "-cp", ":".join(map(str, path)), main,
             *arguments]
 

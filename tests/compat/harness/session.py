@@ -46,7 +46,7 @@ class Session:
     def __init__(self, judge, options, programs, table, directory):
         self._judge = judge
         self._table = table
-        self._conclave = options.programs / "conclave"
+        self.conclave = options.programs / "conclave"
         self.against = options.against
         self.programs = programs
         self.directory = directory
@@ -59,12 +59,12 @@ class Session:
         system = system or self.against
         directory = self.new_directory(system)
         cluster = (_KAFKAS[system](self.programs, directory) if system in _KAFKAS
-                   else ConclaveCluster(self.programs, directory, self._conclave))
+                   else ConclaveCluster(self.programs, directory, self.conclave))
         return self._running(cluster, brokers, settings)
 
     def cluster_with_racks(self):
         """Runs a new RackCluster while the block runs."""
-        cluster = RackCluster(self.programs, self.new_directory("racks"), self._conclave)
+        cluster = RackCluster(self.programs, self.new_directory("racks"), self.conclave)
         return self._running(cluster, 3, None)
 
     @contextlib.contextmanager
@@ -128,7 +128,7 @@ class Session:
             for name in tests:
                 self.add(name, SKIPPED, "the harness cannot start a secured Kafka")
         elif tests:
-            cluster = SecuredCluster(self.programs, self.new_directory("secured"), self._conclave)
+            cluster = SecuredCluster(self.programs, self.new_directory("secured"), self.conclave)
             with self._running(cluster, brokers, settings):
                 self.run(tests, cluster, jobs=jobs)
 
