@@ -67,6 +67,11 @@ install_test_packages() {
   install_promtool
 }
 
+# Prints the commit that CHANGELOG.md names for a version. The default is the last release.
+commit_of_release() {
+  sed -n 's/.*It is commit `\([0-9a-f]*\)`, with the tag `v'"${1:-[0-9.]*}"'`.*/\1/p' CHANGELOG.md | head -n 1
+}
+
 # Sets JAVA_HOME. Otherwise Debian's Bazel looks for the link `javac`, which may not exist.
 use_java() {
   [ -n "${JAVA_HOME:-}" ] && return 0

@@ -24,7 +24,7 @@ PARTS = {
     "current-libraries": "tools/test --current-libraries",
     "root-tests": "tests/root/run",
     "style": "tools/lib/checks style",
-    "includes": "tools/lib/checks includes",
+    "includes": "tools/lib/checks includes --all",
     "address-sanitizer": "tools/lib/checks address",
     "thread-sanitizer": "tools/lib/checks threads",
     "fuzzer": "tests/compat/fuzz",
