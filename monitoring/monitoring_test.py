@@ -1,5 +1,5 @@
 """Compares the alert rules and the dashboard with the metrics, the commands and the documentation.
-Also checks the queries and runs alerts_test.yml with promtool."""
+Also checks the queries and runs the tests of the alerts with promtool."""
 
 import itertools
 import json
@@ -18,6 +18,7 @@ import test_main  # noqa: E402
 OWN_METRICS = {"up"}
 # The pages whose sections a description may name.
 RUNBOOKS = ("docs/operations.md", "docs/emergencies.md")
+ALERT_TESTS = ("monitoring/alerts_test.yml", "monitoring/slow_alerts_test.yml")
 
 
 def read(path):
@@ -99,7 +100,7 @@ class MonitoringTest(unittest.TestCase):
                 self.assertEqual(not any(found), right, found)
 
     def test_alerts_are_complete_and_tested(self):
-        tests = read("monitoring/alerts_test.yml")
+        tests = "".join(map(read, ALERT_TESTS))
         self.assertGreater(len(alerts()), 10)
         for name, rule in alerts().items():
             with self.subTest(alert=name):
@@ -142,7 +143,7 @@ class MonitoringTest(unittest.TestCase):
 
     def test_promtool_accepts_the_rules_and_the_queries_of_the_dashboard(self):
         self.promtool("check", "rules", os.path.join(ROOT, "monitoring/alerts.yml"))
-        self.promtool("test", "rules", os.path.join(ROOT, "monitoring/alerts_test.yml"))
+        self.promtool("test", "rules", *(os.path.join(ROOT, path) for path in ALERT_TESTS))
         # promtool checks only rules, so each query becomes one. JSON is valid YAML.
         rules = [{"record": f"query:{number}", "expr": query.replace("$__rate_interval", "5m")}
                  for number, query in enumerate(queries())]
