@@ -47,7 +47,7 @@ class ViewsTest(BrowserTest):
 
     @classmethod
     def setUpClass(cls):
-        cls.start(Cluster(racks=3))
+        cls.start(Cluster(racks=3, needs_room=True))
         cls.cluster.must("acl", "add", "--user", "importer", "--operation", "describe", "--transactional-id-prefix", "import-")
         cls.now_ms = int(time.time() * 1000)
         cls.cluster.must("topic", "create", "orders", "--partitions", 3, "--config", "retention.ms=30d")

@@ -12,7 +12,7 @@ from conclave_cluster import Cluster
 class ApplyTest(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.cluster = Cluster(controllers=1, brokers=2, secure=True, shards=None)
+        cls.cluster = Cluster(controllers=1, brokers=2, secure=True, shards=None, needs_room=True)
         cls.addClassCleanup(cls.cluster.close)
         cls.empty = cls.cluster.must("export")
 

@@ -23,7 +23,7 @@ class BalanceTestCase(unittest.TestCase):
     """Each test has its own cluster with the topic t, and checks at its end that no record is lost."""
 
     def start(self, replicas, controllers=1, **options):
-        self.cluster = cluster = self.enterContext(Cluster(controllers=controllers, **options))
+        self.cluster = cluster = self.enterContext(Cluster(controllers=controllers, needs_room=True, **options))
         for number in range(1, controllers + 1):
             cluster.configure(f"controller-{number}", "node.id", SETTINGS + "node.id")
         # After a kill, a broker could still seem active, and lose the leaders of the new topic when

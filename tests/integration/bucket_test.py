@@ -27,7 +27,7 @@ class BucketTest(unittest.TestCase):
         self.url = "file://" + self.directory
 
     def start(self, brokers=1, restore=()):
-        cluster = Cluster(controllers=1, brokers=brokers, options=("--bucket", self.url, *restore))
+        cluster = Cluster(controllers=1, brokers=brokers, options=("--bucket", self.url, *restore), needs_room=True)
         self.addCleanup(cluster.close)
         cluster.must("config", "set", "bucket.upload.interval.ms=1000", "log.retention.check.interval.ms=100",
                      "log.cleaner.backoff.ms=100")

@@ -49,6 +49,16 @@ def run(*arguments, timeout=COMMAND_TIMEOUT_S, cwd=None, env=None, stdin=""):
         timeout=timeout, cwd=cwd, env=env)
 
 
+def _directory_with_room():
+    """Returns the test's temporary directory, or a directory in memory if the disk is nearly full."""
+    directories = (os.environ.get("TEST_TMPDIR", tempfile.gettempdir()), "/dev/shm")
+    for directory in filter(os.path.isdir, directories):
+        space = shutil.disk_usage(directory)
+        if space.free > max(2 << 30, space.total // 10):
+            return directory
+    return directories[0]
+
+
 class CommandFailed(AssertionError):
     def __init__(self, arguments, result):
         super().__init__(
@@ -62,11 +72,15 @@ class Cluster:
     and removes the directory. The commands for a `secure` cluster log in as the user admin, unless
     they have --client-config. With `console=True`, the attribute `console` is the URL of the
     cluster's web console. With `shards=None`, the brokers choose the number of their shards and
-    are not restarted to configure it. `options` are further ones for 'cluster start'."""
+    are not restarted to configure it. `options` are further ones for 'cluster start'.
+
+    Pass `needs_room=True` to test the balancer or to undelete a topic. On a nearly full disk, the
+    balancer moves no replicas, and the controller purges deleted topics at once."""
 
     def __init__(self, controllers=3, brokers=3, secure=False, data_dirs=1, racks=0, console=False,
-                 shards=SHARDS, options=()):
-        self.dir = tempfile.mkdtemp(prefix="cluster.", dir=os.environ.get("TEST_TMPDIR"))
+                 shards=SHARDS, options=(), needs_room=False):
+        parent = _directory_with_room() if needs_room else os.environ.get("TEST_TMPDIR")
+        self.dir = tempfile.mkdtemp(prefix="cluster.", dir=parent)
         self.host = new_host()
         self.description = self.json("cluster", "start", "--dir", self.dir, "--host", self.host,
                                      "--controllers", controllers, "--brokers", brokers,

@@ -29,7 +29,7 @@ class QueuesTest(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        cls.cluster = Cluster(controllers=1, brokers=2, secure=True)
+        cls.cluster = Cluster(controllers=1, brokers=2, secure=True, needs_room=True)
         cls.addClassCleanup(cls.cluster.close)
         cls.cluster.wait_until_active(2)
         os.environ["CONCLAVE_CLIENT_CONFIG"] = cls.cluster.description["client_config_file"]
