@@ -18,7 +18,8 @@ import time
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-# Each command may use the directory $OUTPUT, which does not exist yet.
+# Each command may use the directory $OUTPUT, which does not exist yet. The simulations and the
+# fuzzers count seeds and inputs, so that a busy machine does not make them weaker.
 PARTS = {
     "tests": "tools/test",
     "current-libraries": "tools/test --current-libraries",
@@ -30,8 +31,8 @@ PARTS = {
     "fuzzer": "tests/compat/fuzz",
     "memory": ". tools/lib/common.sh; run_bazel test //tests/integration:memory_test "
               "--test_env=CONCLAVE_FULL_SIZE=1 --test_filter=HostileUserTest --test_timeout=3600",
-    "simulation": "tools/simulate --seconds 1800",
-    "link-simulation": "tools/simulate --link --seconds 600",
+    "simulation": "tools/simulate --seeds 1000",
+    "link-simulation": "tools/simulate --link --seeds 200",
     "soak": 'tools/soak --minutes 30 --dir "$OUTPUT"',
     "link-soak": 'tools/soak --minutes 30 --link --workloads failover,groups --dir "$OUTPUT"',
     "judges": "tests/compat/run",
