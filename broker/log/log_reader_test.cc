@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "broker/log/partition_log.h"
+#include "broker/log/segments/log_damage.h"
 #include "broker/log/testing/blocking_changes.h"
 #include "broker/log/testing/log_testing.h"
 #include "common/base/fs/sim_file_system.h"
@@ -39,6 +40,28 @@ TEST_F(LogReaderTest, AReadStaysRightWhileTheLogGrowsAndOlderRecordsAreDeleted) 
   ASSERT_TRUE(read.ok()) << read.status();
   EXPECT_EQ(read->next_offset, Offset(100));
   EXPECT_TRUE(log_->FinishRead(reader));
+}
+
+// This byte of a header is a part of the last offset delta.
+constexpr uint64_t kInLastOffsetDelta = 24;
+
+TEST_F(LogReaderTest, ABatchThatClaimsTooManyOffsetsIsDamageAndNotAnEmptyRead) {
+  fs_.FlipBits(log_testing::PathOf(Offset(0), ".log"), kInLastOffsetDelta);
+  const auto damage = DamageOf(Begin(0).Read(1).status());
+  ASSERT_TRUE(damage);
+  EXPECT_EQ(damage->first_missing, Offset(0));
+}
+
+TEST_F(LogReaderTest, ALastBatchThatClaimsTooManyOffsetsDoesNotExtendAClosedLog) {
+  log_->Roll();
+  ASSERT_TRUE(log_->MaintainNow().ok());
+  log_testing::Append(*log_, {});
+  ASSERT_TRUE(log_->Close().ok());
+  fs_.FlipBits(log_testing::PathOf(Offset(100), ".log"), kInLastOffsetDelta);
+  const auto damage = DamageOf(
+      log_testing::TryOpen(fs_, log_->config(), Offset(101), /*clean_stop=*/true).status());
+  ASSERT_TRUE(damage);
+  EXPECT_EQ(damage->first_missing, Offset(100));
 }
 
 TEST_F(LogReaderTest, AReadFromBeforeATruncationIsRefusedAlthoughTheOffsetsExistAgain) {

@@ -38,7 +38,10 @@ absl::StatusOr<std::optional<Offset>> Announced(FileSystem& fs, const std::strin
   if (offset == json->end() || !offset->is_number_integer()) {
     return BadSealedJson(path, "offset is missing");
   }
-  return Offset(offset->get<int64_t>());
+  const auto value = offset->get<int64_t>();
+  // The log adds relative offsets to this one.
+  if (value < 0 || value > INT64_MAX / 2) return BadSealedJson(path, "offset is out of range");
+  return Offset(value);
 }
 
 absl::StatusOr<ProducerState::Producers> ProducersOfReset(FileSystem& fs, const std::string& path) {
@@ -266,7 +269,15 @@ absl::Status Loader::OpenOne(Offset base, std::optional<Offset> next) {
   // If the next segment begins at the end of the last valid batch, no records are missing. The
   // bytes between them do not belong to any batch.
   const bool may_be_cut = !next || *next > recovery_point_ || segment->next_offset() >= *next;
-  if (!segment->sound() && may_be_cut) {
+  // Segment::Open() checks no CRC, so a damaged header of the last batch would extend the log.
+  bool has_doubtful_end = false;
+  if (!next && segment->sound() && base < recovery_point_ &&
+      recovery_point_ < segment->next_offset()) {
+    RETURN_IF_ERROR(segment->VisitBatchOf(segment->next_offset() - 1, [&](const BatchHeader& last) {
+      has_doubtful_end = last.base_offset < recovery_point_;
+    }));
+  }
+  if (has_doubtful_end || (!segment->sound() && may_be_cut)) {
     RETURN_IF_ERROR(Recover(*segment, next, known_durable, end_missing));
   } else if (!segment->sound()) {
     return DamageError({segment->path(), segment->size_bytes(), segment->next_offset(), *next,

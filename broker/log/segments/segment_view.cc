@@ -79,7 +79,15 @@ absl::StatusOr<Buffer> SegmentView::Read(Offset from, size_t max_bytes, Offset l
     if (batches.ok() && !batches->empty()) return batches;
   }
   ASSIGN_OR_RETURN(const auto first, Find(from));
-  return first ? ReadFrom(*first, max_bytes, limit, at_least_one) : Buffer();
+  if (!first && from >= next_offset()) return Buffer();
+  // Find() checks no CRC. With such a header, each read would return neither records nor an error.
+  if (!first)
+    return DamageAt(segment_.size, from, "the batches end before the segment's last offset");
+  if (first->header.next_offset() > next_offset()) {
+    return DamageAt(first->position, first->header.base_offset,
+                    "the batch has offsets after the end of the segment");
+  }
+  return ReadFrom(*first, max_bytes, limit, at_least_one);
 }
 
 absl::StatusOr<Buffer> SegmentView::ReadFrom(const ScannedBatch& first, size_t max_bytes,
