@@ -106,6 +106,16 @@ TEST_F(JournalTest, RefusesRecordsBeforeItIsStartedAndWithoutAFile) {
   EXPECT_FALSE(Write(0, 0, 1));
 }
 
+TEST_F(JournalTest, AHugeGapBetweenGroupsIsReportedAtOnce) {
+  v1::JournalGroup group;
+  group.set_sequence(UINT64_MAX);
+  ASSERT_TRUE(WriteFileAtomically(fs_, "journal/key", EncodeJournalKey(7)).ok());
+  ASSERT_TRUE(
+      WriteFileAtomically(fs_, "journal/9", EncodeJournalKey(7) + EncodeJournalGroup(group, 7))
+          .ok());
+  EXPECT_TRUE(Read().damage().starts_with("several groups")) << Read().damage();
+}
+
 TEST_F(JournalTest, StartDeletesTheOldRecords) {
   ASSERT_TRUE(Write(0, 0, 3));
   Restart();

@@ -12,6 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/data/record/batch_check.h"
 #include "common/data/record/batch_header.h"
 
 namespace conclave::journal {
@@ -122,7 +123,7 @@ template <class Visit>
 void VisitBatches(std::string_view batches, Visit visit) {
   for (size_t at = 0; at + kBatchHeaderBytes <= batches.size();) {
     const BatchHeader header = ParseBatchHeader(batches.substr(at));
-    if (header.size_bytes() < static_cast<int64_t>(kBatchHeaderBytes)) return;
+    if (!CheckBatchHeader(header).ok()) return;
     visit(at, header);
     at += static_cast<size_t>(header.size_bytes());
   }
@@ -160,30 +161,27 @@ absl::StatusOr<JournaledRecords> JournaledRecords::Read(FileSystem& fs,
 void JournaledRecords::ApplyAll(Groups& groups, const std::string& directory) {
   if (groups.empty()) return;
   // An incomplete group at the end was never acknowledged. All groups before it were synced.
-  const uint64_t last = groups.rbegin()->first;
-  for (uint64_t sequence = groups.rbegin()->second.first_needed(); sequence <= last; ++sequence) {
-    const auto found = groups.find(sequence);
-    if (found != groups.end()) {
-      Apply(found->second);
-      continue;
-    }
-    const auto next = groups.find(sequence + 1);
-    LOG(ERROR) << directory << ": group " << sequence << " of the journal is damaged"
-               << (next == groups.end() ? ". It is unknown which logs it concerns" : "");
-    if (next == groups.end()) {
+  uint64_t expected = groups.rbegin()->second.first_needed();
+  for (auto& [sequence, group] : groups) {
+    if (sequence < expected) continue;
+    if (sequence - expected > 1) {
       SetDamage(
-          absl::StrCat("several groups in ", directory, " are damaged, from number ", sequence));
-      continue;
+          absl::StrCat("several groups in ", directory, " are damaged, from number ", expected));
+      LOG(ERROR) << directory << ": the groups " << expected << " to " << sequence - 2
+                 << " of the journal are damaged. It is unknown which logs they concern";
     }
-    for (const v1::JournalOffset& end : next->second.previous_ends()) {
-      if (const auto log = LogOf(end)) {
-        Offset& known = logs_[*log].end;
-        known = std::max(known, Offset(end.offset()));
+    if (sequence > expected) {
+      LOG(ERROR) << directory << ": group " << sequence - 1 << " of the journal is damaged";
+      for (const v1::JournalOffset& end : group.previous_ends()) {
+        if (const auto log = LogOf(end)) {
+          Offset& known = logs_[*log].end;
+          known = std::max(known, Offset(end.offset()));
+        }
       }
+      for (const v1::JournalOffset& truncation : group.previous_truncations()) Truncate(truncation);
     }
-    for (const v1::JournalOffset& truncation : next->second.previous_truncations()) {
-      Truncate(truncation);
-    }
+    Apply(group);
+    expected = sequence + 1;
   }
 }
 
