@@ -55,6 +55,13 @@ TEST(MetadataContentsTest, ASnapshotKeepsTheHistory) {
   EXPECT_EQ(ErrorCodeOf(MetadataImage::FromSnapshot("\xff").status()), v1::CORRUPT_MESSAGE);
 }
 
+TEST(MetadataContentsTest, ASnapshotWithAFieldAboveItsLevelIsRefused) {
+  v1::MetadataSnapshot snapshot = MetadataContents().ToSnapshot();
+  snapshot.mutable_image()->mutable_balance()->set_is_paused(true);
+  EXPECT_EQ(ErrorCodeOf(MetadataImage::FromSnapshot(snapshot.SerializeAsString()).status()),
+            v1::UNSUPPORTED_VERSION);
+}
+
 // Makes one change, and returns the state after it.
 HistoryMark Change(MetadataContents& contents, uint64_t term, int64_t time) {
   const HistoryMark before = contents.history;

@@ -128,7 +128,9 @@ absl::StatusOr<MetadataImage> MetadataImage::FromSnapshot(const std::string& dat
   if (!snapshot.ParseFromString(data)) {
     return MakeError(v1::CORRUPT_MESSAGE, "the metadata in the snapshot cannot be parsed");
   }
-  RETURN_IF_ERROR(CheckKnown(snapshot));
+  // ToSnapshot() would end the process for a field above the level.
+  const FeatureLevel level = snapshot.image().feature_level().feature_level();
+  RETURN_IF_ERROR(CheckLevel(snapshot, std::max(level, kFirstLevel)));
   return FromProto(snapshot.image(),
                    {LogIndex(snapshot.position().index()), Term(snapshot.position().term())});
 }
