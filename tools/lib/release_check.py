@@ -28,7 +28,8 @@ PARTS = {
     "includes": "tools/lib/checks includes --all",
     "address-sanitizer": "tools/lib/checks address",
     "thread-sanitizer": "tools/lib/checks threads",
-    "fuzzer": "tests/compat/fuzz",
+    "protocol-fuzzer": "tests/compat/fuzz",
+    "data-fuzzer": "tests/fuzz/run",
     "memory": ". tools/lib/common.sh; run_bazel test //tests/integration:memory_test "
               "--test_env=CONCLAVE_FULL_SIZE=1 --test_filter=HostileUserTest --test_timeout=3600",
     "simulation": "tools/simulate --seeds 1000",

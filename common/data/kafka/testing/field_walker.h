@@ -22,6 +22,8 @@ namespace conclave::kafka {
 // The path of a field is like "topics.name". Its place also has the indexes: "topics[1].name".
 class FieldWalker {
  public:
+  // The walker visits all fields.
+  FieldWalker() = default;
   // The walker visits only the fields with these paths.
   explicit FieldWalker(std::set<std::string> paths) : paths_(std::move(paths)) {}
   virtual ~FieldWalker() = default;
@@ -51,7 +53,7 @@ class FieldWalker {
   bool Enter(const char* name) {
     path_.append(path_.empty() ? "" : ".").append(name);
     place_.append(place_.empty() ? "" : ".").append(name);
-    return paths_.contains(path_);
+    return !paths_ || paths_->contains(path_);
   }
 
   void Visit(std::string& text) { OnBytes(text); }
@@ -108,7 +110,7 @@ class FieldWalker {
     }
   }
 
-  const std::set<std::string> paths_;
+  const std::optional<std::set<std::string>> paths_;
   std::string path_;
   std::string place_;
 };
