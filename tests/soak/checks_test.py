@@ -2,6 +2,7 @@
 
 import io
 import os
+import random
 import sys
 import types
 import unittest
@@ -16,8 +17,12 @@ from checks.health import HealthProbe  # noqa: E402
 from checks.jobs import Attempt, Letter, job_violations  # noqa: E402
 from checks.ledger import Ledger, Outcome, Record, Write  # noqa: E402
 from checks.progress import LIMIT_S, Progress  # noqa: E402
+from checks.single_fault import Observation, Observer, SingleFaultCheck  # noqa: E402
+from deck import Deck  # noqa: E402
 from journal import Journal  # noqa: E402
 from machines.system import CommandFailed  # noqa: E402
+
+BROKER = types.SimpleNamespace(role="broker", id=1)
 
 
 def log(names):
@@ -25,12 +30,13 @@ def log(names):
     return [Record(0, offset, name, name) for offset, name in enumerate(names) if name != "-"]
 
 
-def violations(final, reads=(), outcome=Outcome.ACKNOWLEDGED, **fields):
+def violations(final, reads=(), outcome=Outcome.ACKNOWLEDGED, start=0, **fields):
     """Returns the kinds of violations after a producer has sent a, b and c."""
     kinds = []
     ledger = Ledger(lambda kind, _: kinds.append(kind))
     for name in "abc":
         ledger.add_write(Write("producer", 0, name, outcome=outcome, **fields), name)
+    ledger.start_group_at("group", {0: start})
     for names in reads:
         ledger.add_reads("consumer", "group", log(names))
     ledger.check(log(final))
@@ -78,6 +84,10 @@ class LedgerTest(unittest.TestCase):
 
     def test_a_group_skips_nothing(self):
         self.assertEqual(violations("abc", ["a-c"]), ["skipped record"])
+
+    def test_a_group_begins_exactly_where_the_operator_has_set_it(self):
+        for reads, expected in (("-bc", []), ("abc", ["lost offset"]), ("--c", ["skipped record"])):
+            self.assertEqual(violations("abc", [reads], start=1), expected)
 
     def test_nobody_reads_an_aborted_record(self):
         self.assertEqual(violations("", outcome=Outcome.UNCOMMITTED), [])
@@ -153,6 +163,43 @@ class TimedChecksTest(unittest.TestCase):
             for self.time in range(0, 60, 10):
                 probe.check()
             self.assertEqual(self.take_failures(), ["wrong health"] * healthy)
+
+    def test_the_cluster_must_work_steadily_soon_after_a_single_fault(self):
+        """The ranges are the seconds with a stall, and those with wrong health."""
+        for kind, stalled, wrong, expected in (("cut", range(25), range(10), []),
+                                               ("cut", range(40), (), ["no progress"]),
+                                               ("cut", range(7, 99), (), ["no progress"]),
+                                               ("cut", range(0, 99, 10), (), ["no progress"]),
+                                               ("cut", (), range(99), ["wrong health"]),
+                                               ("slow_disk", range(99), range(99), [])):
+            self.time = 0
+            check = SingleFaultCheck(self.journal, kind, BROKER)
+            while not check.add(self.time, Observation(self.time in stalled, self.time in wrong)):
+                self.time += 1
+            self.assertEqual(self.take_failures(), expected, (stalled, wrong))
+
+
+class ObservationTest(unittest.TestCase):
+    def test_health_must_name_the_right_node_and_all_partitions_must_work(self):
+        for problem, cause, waited, expected in (("partitions_at_minimum", "broker 1 is down", 0, [False, False]),
+                                                 ("partitions_at_minimum", "broker 1 is down", 6, [True, False]),
+                                                 ("partitions_offline", "broker 1 is down", 0, [True, False]),
+                                                 ("partitions_at_minimum", "broker 12 and controller 1", 0, [False, True])):
+            report = {"findings": [{"problem": problem, "what": "2 partitions", "cause": cause}]}
+            topic = types.SimpleNamespace(name="topic", longest_write=lambda _: waited)
+            cluster = types.SimpleNamespace(health=lambda: report, command=lambda *_, **__: "")
+            soak = types.SimpleNamespace(cluster=cluster, topics=lambda: [topic], journal=Journal(io.StringIO()))
+            observed = Observer(soak, BROKER).observe()
+            self.assertEqual(list(map(bool, observed)), expected, observed)
+
+
+class DeckTest(unittest.TestCase):
+    def test_each_kind_occurs_by_its_weight_and_once_in_a_round(self):
+        deck = Deck({"cut": 2, "kill": 1, "upgrade": 0}, random.Random(1))
+        self.assertCountEqual([deck.draw(1)[0] for _ in range(3)], ["cut", "cut", "kill"])
+        self.assertCountEqual(deck.draw(3), ["cut", "kill"])
+        deck.put_back(["kill"])
+        self.assertEqual(deck.draw(1), ["kill"])
 
 
 class JobsTest(unittest.TestCase):

@@ -25,7 +25,8 @@ from report import write_report  # noqa: E402
 from soak import Soak  # noqa: E402
 
 PROGRAMS = ["tools:conclave", "broker:conclave-broker", "controller:conclave-controller"]
-TOOLS = ["tests/soak:conclave_cpp", "tests/soak:libclock_shift.so"]
+TOOLS = ["tests/soak:conclave_cpp", "tests/soak:libclock_shift.so", "tests/soak:libskip_journal_sync.so",
+         "tests/soak:volatile_device"]
 
 
 def add_modules_option(parser, folder):
@@ -54,9 +55,12 @@ def parse_options():
     parser.add_argument("--seed", type=int, default=random.randrange(1, 10**6), metavar="S",
                         help="chooses the faults and the clients, but not their timing (default: random)")
     parser.add_argument("--quick", action="store_true",
-                        help=f"leave out the upgrade and MinIO, and use only the clients {', '.join(QUICK_LIBRARIES)}")
-    parser.add_argument("--link", action="store_true",
-                        help="add a second cluster, and the workload 'failover' with links between the two")
+                        help="leave out the upgrade, MinIO and the second cluster, and use only the clients "
+                        f"{', '.join(QUICK_LIBRARIES)}")
+    parser.add_argument("--single", action="store_true",
+                        help="break only one node in each round, and check the cluster meanwhile (default: in every second round)")
+    parser.add_argument("--plant-bug", action="store_true",
+                        help="test the soak itself: the brokers do not sync their journals, so it must fail")
     parser.add_argument("--dir", type=lambda it: Path(it).resolve(),
                         help="a new directory for the report, the logs and the disks (default: a temporary one)")
     parser.add_argument("--keep-going", action="store_true", help="do not stop at the first failure")
@@ -76,10 +80,12 @@ def parse_options():
         options.faults.pop("upgrade", None)
     if not options.faults:
         parser.error("with --quick or --programs, the fault 'upgrade' needs --upgrade-from")
-    if not options.link:
-        options.workloads.pop("failover", None)
-    if not options.workloads or (options.link and "failover" not in options.workloads):
-        parser.error("--link and the workload 'failover' need each other")
+    if options.single:
+        options.faults = {kind: it for kind, it in options.faults.items() if hasattr(it, "SINGLE_WEIGHT") or kind == "upgrade"}
+        if not options.faults.keys() - {"upgrade"}:
+            parser.error("--single needs a fault that breaks one node, such as 'kill'")
+    if options.quick and len(options.workloads) == len(list(HERE.glob("workloads/*.py"))):
+        del options.workloads["failover"]
     if options.dir and options.dir.exists():
         parser.error(f"{options.dir} exists already; name a new directory")
     if os.geteuid() != 0:
@@ -90,8 +96,8 @@ def parse_options():
 def install(options):
     """Copies the programs, so that a later build does not replace them. Returns the drivers' commands."""
     targets = TOOLS + ([] if options.programs else PROGRAMS)
-    subprocess.run(["bash", "-c", '. tools/lib/common.sh; install_packages dnsmasq-base e2fsprogs iproute2 iptables; '
-                    'run_bazel build "$@"', "build", *(f"//{it}" for it in targets)], cwd=ROOT, check=True)
+    subprocess.run(["bash", "-c", '. tools/lib/common.sh; install_packages dnsmasq-base e2fsprogs iproute2 iptables '
+                    'libfuse3-dev; run_bazel build "$@"', "build", *(f"//{it}" for it in targets)], cwd=ROOT, check=True)
     if "upgrade" in options.faults and not options.upgrade_from:
         options.upgrade_from = Path(subprocess.check_output([ROOT / "tools/lib/build-release"], text=True).strip())
     options.minio = None if options.quick else subprocess.check_output([ROOT / "tools/lib/install-minio"], text=True).strip()

@@ -1,4 +1,4 @@
-"""Injects rounds of overlapping faults, and waits after each for the cluster and the clients."""
+"""Injects rounds of overlapping or single faults, and waits after each for the cluster and the clients."""
 
 import contextlib
 import itertools
@@ -8,23 +8,26 @@ import time
 
 from checks.completeness import FULL_SOAK_S
 from checks.progress import Stalled
+from deck import Deck
 from fault import Fault
 
 # Health shows these problems for a minute after their end. Only the last round waits for that.
 _PAST_PROBLEMS = ("broker_disk", "bucket_fails")
 # These faults need the operator or the bucket of the first cluster.
-_ONLY_FIRST_CLUSTER = {"changed_settings", "failing_store", "replaced_broker", "upgrade"}
+_ONLY_FIRST_CLUSTER = {"changed_settings", "failing_store", "replaced_broker", "rolling_restart", "upgrade"}
 
 
 class Rounds:
-    """`modules` are the files of faults/, by name. Each kind occurs before any is repeated, except
-    that a module with a WEIGHT occurs that many times."""
+    """`modules` are the files of faults/, by name. Every second round has a single fault; with
+    `only_single`, each round before the last one has."""
 
-    def __init__(self, soak, modules):
+    def __init__(self, soak, modules, only_single):
         self._soak, self._journal, self._modules = soak, soak.journal, modules
         self._random = random.Random(f"{soak.seed}/rounds")
         self._numbers = itertools.count(1)
-        self._deck = []
+        self._only_single = only_single
+        self._deck = Deck({kind: getattr(it, "WEIGHT", 1) for kind, it in modules.items()}, self._random)
+        self._single_deck = Deck({kind: getattr(it, "SINGLE_WEIGHT", 0) for kind, it in modules.items()}, self._random)
         self._problems = {}
 
     def run(self):
@@ -33,57 +36,67 @@ class Rounds:
         if cluster.programs != self._soak.programs:
             # As after the installation of a package, a node that is killed returns with the new version.
             cluster.programs = self._soak.programs
-            self._run_round(["upgrade", *(it for it in ("kill", "cut") if it in self._modules)], [])
+            self._run_overlapping(["upgrade", *(it for it in ("kill", "cut") if it in self._modules)], [])
         self._soak.add_bucket()
         self._soak.is_upgraded.set()
         # Only a process that lives for long can show a leak.
         spared = [cluster.controllers[-1], cluster.brokers[2]] if self._soak.seconds >= FULL_SOAK_S else []
-        # A slow machine must not leave out the faults of a short soak.
-        fewest_rounds = min(4, self._soak.seconds // 30)
-        for done in itertools.count():
-            if done >= fewest_rounds and self._journal.now() > self._soak.seconds - 30:
-                break
-            self._run_round(self._draw(self._random.randint(2, 4)), spared)
-        self._run_round(self._modules.keys() & {"power_loss"}, [], is_final=True)
+        for done in itertools.takewhile(self._needs_round, itertools.count()):
+            if (self._only_single or (done % 2 and not self._lacks_kinds_at_end())) and (kinds := self._single_deck.draw(1)):
+                number = next(self._numbers)
+                self._run_round(number, [Fault(self._soak, cluster, *kinds, number, spared, is_single=True)], spared)
+            else:
+                self._run_overlapping(self._deck.draw(self._random.randint(2, 4)), spared)
+        self._run_overlapping(self._modules.keys() & {"power_loss"}, [], is_final=True)
 
-    def _draw(self, count):
-        if len(set(self._deck)) < count:
-            more = [kind for kind, it in self._modules.items() for _ in range(getattr(it, "WEIGHT", 1))]
-            self._deck += self._random.sample(more, len(more))
-        kinds = list(dict.fromkeys(self._deck))[:count]
-        for kind in kinds:
-            self._deck.remove(kind)
-        return kinds
+    def _needs_round(self, done):
+        """A slow machine must not leave out the rounds of a short soak, or the faults of a full one."""
+        return (done < min(4, self._soak.seconds // 30) or self._journal.now() <= self._soak.seconds - 30
+                or self._lacks_kinds_at_end())
+
+    def _lacks_kinds_at_end(self):
+        """Returns true if a full soak is near its end or in overtime, and some kinds of faults have not run."""
+        seconds = self._soak.seconds
+        return (seconds >= FULL_SOAK_S and 0.75 < self._journal.now() / seconds < 1.5
+                and bool(self._modules.keys() - {it.kind for it in self._journal.faults}))
 
     def _draw_for_second_cluster(self):
         kinds = sorted(self._modules.keys() - _ONLY_FIRST_CLUSTER)
         return self._random.sample(kinds, min(2, len(kinds)))
 
-    def _run_round(self, kinds, spared, is_final=False):
+    def _run_overlapping(self, kinds, spared, is_final=False):
         number = next(self._numbers)
-        text = f"Round {number} begins." if kinds else f"Round {number} has no fault; it only checks the health."
+        faults = [Fault(self._soak, self._soak.cluster, kind, number, spared, is_final) for kind in kinds]
+        of_second = [Fault(self._soak, cluster, kind, number, [], is_final) for cluster in self._soak.clusters[1:]
+                     for kind in (kinds if is_final else self._draw_for_second_cluster())]
+        self._run_round(number, faults + of_second, spared, is_final)
+        self._deck.put_back([it.kind for it in faults if not it.has_run])
+
+    def _run_round(self, number, faults, spared, is_final=False):
+        text = f"Round {number} begins." if faults else f"Round {number} has no fault; it only checks the health."
         with self._journal.period(self._journal.rounds, "round", text):
-            if spared and number % 2:
+            if spared and number % 3:
                 # Otherwise the spared controller would stay the active one, and no fault would hit that role.
                 self._soak.repeat("quorum", "transfer-leader", self._random.choice([1, 2]), done_if="already")
-            faults = [Fault(self._soak, self._soak.cluster, kind, number, spared, is_final) for kind in kinds]
-            of_second = [Fault(self._soak, cluster, kind, number, [], is_final) for cluster in self._soak.clusters[1:]
-                         for kind in (kinds if is_final else self._draw_for_second_cluster())]
-            for thread in [self._soak.spawn(it.run, self._modules[it.kind]) for it in faults + of_second]:
+            for thread in [self._soak.spawn(it.run, self._modules[it.kind]) for it in faults]:
                 thread.join()
-            self._deck[:0] = [it.kind for it in faults if not it.has_run]
             repaired = self._journal.now()
-            self._await_recovery(is_final)
-        self._journal.note(f"Everything works {self._journal.now() - repaired:.0f} s after the last fault.", show=True)
+            self._await_health(is_final)
+            healthy = self._journal.now()
+            self._await_clients()
+        self._journal.note(f"After the last fault, the cluster has needed {healthy - repaired:.0f} s, "
+                           f"and the clients {self._journal.now() - healthy:.0f} s more.", show=True)
         self._rest()
 
-    def _await_recovery(self, is_final):
+    def _await_health(self, is_final):
         for node in self._soak.nodes():
             if not node.is_running():  # The journal has its crash.
                 node.start()
         with contextlib.suppress(Stalled):
             self._soak.progress.until(lambda: all(self._is_healthy(it, is_final) for it in self._soak.clusters),
                                       "the cluster is healthy", interval=1)
+
+    def _await_clients(self):
         # The second pass covers the first work that each client begins in the healthy cluster.
         for _ in range(2):
             moment = self._journal.now()

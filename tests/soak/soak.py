@@ -3,11 +3,13 @@
 import itertools
 import json
 import random
+import subprocess
 import threading
 import traceback
 
 from applications.episode import Episode
 from checks.completeness import check_completeness
+from checks.disk import check_disk
 from checks.errors import ErrorJudge
 from checks.growth import Growth
 from checks.health import HealthProbe
@@ -16,6 +18,7 @@ from checks.restore import check_restore
 from clients.driver import Driver
 from clients.libraries import LIBRARIES
 from machines.cluster import Cluster
+from machines.disk import Disk
 from machines.network import Network
 from machines.store import DirectoryStore, MinioStore
 from machines.system import CommandFailed
@@ -32,10 +35,11 @@ class Soak:
         self.journal, self.programs = journal, options.dir / "programs"
         self.progress, self.errors, self.growth = Progress(journal), ErrorJudge(journal), Growth(journal)
         store = MinioStore(options.dir / "store", options.minio) if options.minio else DirectoryStore(options.dir / "store")
-        shared = self.programs / "libclock_shift.so", journal, Network(options.dir)
+        preloads = ["libclock_shift.so", *(["libskip_journal_sync.so"] if options.plant_bug else [])]
+        shared = [self.programs / it for it in preloads], self.programs / "volatile_device", journal, Network(options.dir)
         self.cluster = Cluster(options.dir, options.upgrade_from or self.programs, *shared, store)
         self.clusters = [self.cluster]
-        if options.link:
+        if "failover" in options.workloads:
             # The prefix is short, because Linux allows 15 characters in the name of an interface.
             self.clusters.append(Cluster(options.dir, self.programs, *shared, DirectoryStore(options.dir / "b-store"), "b-"))
         self.libraries = [LIBRARIES[name] for name in commands]
@@ -68,12 +72,17 @@ class Soak:
     def nodes(self):
         return [node for cluster in self.clusters for node in cluster.nodes()]
 
+    def topics(self):
+        """Returns the topics of the running and the failed episodes."""
+        return [topic for episode in self._unfinished_episodes.copy() for topic in episode.topics]
+
     def save_evidence(self):
-        for episode in self._unfinished_episodes.copy():
-            for topic in episode.topics:
-                topic.save_writes(self.directory)
+        for topic in self.topics():
+            topic.save_writes(self.directory)
         for cluster in self.clusters:
             self._save_state(cluster)
+        # The end of the soak takes the power from the disks. The command reports those that have failed.
+        subprocess.run(["sync", "--file-system", *(disk.path for node in self.nodes() for disk in node.disks)], check=False)
 
     def _save_state(self, cluster):
         with open(self.directory / f"{cluster.prefix}state.txt", "w", encoding="utf-8") as file:
@@ -99,22 +108,23 @@ class Soak:
         thread.start()
         return thread
 
-    def repeat(self, *arguments, stdin="", done_if=None, cluster=None):
-        """Repeats a command until it succeeds, and returns its output. An error with the text
-        `done_if` shows that an earlier attempt has succeeded. The default cluster is the first one."""
-        command = " ".join(map(str, arguments[:3]))
+    def attempt(self, *arguments, stdin="", done_if=None, cluster=None):
+        """Runs a command, and returns a list with its output. After an error, which a fault must explain,
+        the list is empty. An error with the text `done_if` counts as success, for example because an
+        earlier attempt has succeeded. The default cluster is the first one."""
+        begin = self.journal.now()
+        try:
+            return [(cluster or self.cluster).command(*arguments, stdin=stdin, timeout=30)]
+        except CommandFailed as failure:
+            if done_if and done_if in str(failure):
+                return [""]
+            self.errors.judge("The operator", " ".join(map(str, arguments[:3])), begin, str(failure))
+            return []
 
-        def attempt():
-            begin = self.journal.now()
-            try:
-                return [(cluster or self.cluster).command(*arguments, stdin=stdin, timeout=30)]
-            except CommandFailed as failure:
-                if done_if and done_if in str(failure):
-                    return [""]
-                self.errors.judge("The operator", command, begin, str(failure))
-                return None
-
-        return self.progress.until(attempt, f"'conclave {command}' succeeds", interval=1)[0]
+    def repeat(self, *arguments, **options):
+        """Repeats attempt() until it succeeds, and returns the output."""
+        return self.progress.until(lambda: self.attempt(*arguments, **options),
+                                   f"'conclave {' '.join(map(str, arguments[:3]))}' succeeds", interval=1)[0]
 
     def ask(self, *arguments, cluster=None):
         return json.loads(self.repeat(*arguments, "--output", "json", cluster=cluster))
@@ -132,6 +142,7 @@ class Soak:
             self.has_bucket.set()
 
     def _work(self):
+        check_disk(self.journal, Disk(self.directory / "checked-disk", self.cluster.device_program))
         with self.journal.period(self.journal.rounds, "start", "The cluster starts."):
             for cluster in self.clusters:
                 cluster.start()
@@ -142,7 +153,7 @@ class Soak:
         episodes = enumerate(itertools.cycle(others), 1)
         threads = [self.spawn(self._probe_health), *(self.spawn(self._run_episode, it, 0) for it in lasting),
                    *(self.spawn(self._run_episodes, episodes, len(others)) for _ in range(_EPISODES_AT_ONCE))]
-        Rounds(self, self._options.faults).run()
+        Rounds(self, self._options.faults, self._options.single).run()
         self.journal.note("The workloads finish, and check their records.", show=True)
         self.ending.set()
         for thread in threads:

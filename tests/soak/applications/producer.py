@@ -1,6 +1,7 @@
 """Applications that send records without transactions."""
 
 import base64
+import collections
 import itertools
 import math
 
@@ -57,9 +58,22 @@ class Ticker(Producer):
     def __init__(self, topic, libraries):
         super().__init__(topic, libraries, math.inf)
         self.last_writes = []
+        # The time of the first attempt since the last acknowledgement, or None.
+        self._waiting_since = None
+        # The begin and the end of each recent wait for an acknowledgement.
+        self._waits = collections.deque(maxlen=100)
+
+    def longest_wait(self, since):
+        """Returns the seconds of the longest wait that has ended after `since`, or still lasts."""
+        waits = list(self._waits.copy())
+        if (waiting_since := self._waiting_since) and not self.has_stopped():
+            waits.append((waiting_since, self.journal.now()))
+        return max((end - begin for begin, end in waits if end > since), default=0)
 
     def step(self):
+        self._waiting_since = self._waiting_since or self.journal.now()
         writes = self.send((partition, None, 0) for partition in range(self.topic.partitions))
         self.acknowledge(writes)
-        self.last_writes = writes
+        self._waits.append((self._waiting_since, self.journal.now()))
+        self.last_writes, self._waiting_since = writes, None
         self.rest(2)

@@ -33,12 +33,16 @@ class Topic:
         self._soak.repeat("topic", "create", self.name, "--partitions", partitions, "--replicas", 3,
                           *(f"--config={key}={value}" for key, value in settings.items()),
                           done_if="TOPIC_ALREADY_EXISTS")
-        episode.topics.append(self)
         self.start_ticker()
+        episode.topics.append(self)
 
     def start_ticker(self):
         """Call this to use the topic again after finish()."""
         self._ticker = Ticker(self, self.episode.libraries(kafka=False)).start()
+
+    def longest_write(self, since):
+        """Returns the longest time that a write to all partitions has needed after `since`."""
+        return self._ticker.longest_wait(since)
 
     def fail(self, kind, text):
         self.episode.has_failed = True

@@ -59,6 +59,21 @@ class Transactor(Producer):
         self.journal.count("transactions fenced")
 
 
+class AbortedTransactor(Transactor):
+    """The operator aborts each of its transactions, so no commit may succeed."""
+
+    def step(self):
+        self.begin([self.draw(self)])
+        self.episode.soak.repeat("transaction", "abort", self.options["transactional_id"])
+        self.client.must_fail = True
+        with contextlib.suppress(ClientError):
+            self.client.call("commit")
+            self.topic.fail("aborted record", f"{self.client.name} has committed after 'transaction abort'.")
+        self.journal.count("transactions that the operator has aborted")
+        self.close_client()
+        self.rest(self.most_rest)
+
+
 class Copier(Transactor):
     """Writes the key of each record of `source` to `topic`, and commits its offsets with them."""
 

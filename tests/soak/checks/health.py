@@ -9,6 +9,17 @@ _TOPIC, _PARTITIONS = "health-probe", 8
 _LIMIT_S = 35
 
 
+def use_all_partitions(cluster, timeout):
+    """Writes and reads each partition of HealthProbe's topic with new clients. Returns the error, or None."""
+    lines = "".join(json.dumps({"partition": it, "value": "probe"}) + "\n" for it in range(_PARTITIONS))
+    try:
+        cluster.command("produce", _TOPIC, "--format", "json", "--keep-partitions", stdin=lines, timeout=timeout)
+        cluster.command("consume", _TOPIC, "--tail", 1, "--exit-at-end", timeout=timeout)
+    except CommandFailed as failure:
+        return str(failure)
+    return None
+
+
 class HealthProbe:
     def __init__(self, soak):
         self._cluster, self._journal = soak.cluster, soak.journal
@@ -18,8 +29,10 @@ class HealthProbe:
     def check(self):
         begin = self._journal.now()
         report = self._cluster.health()
-        error = report and report["healthy"] and self._use_all_partitions()
-        if not error:
+        if not report or not report["healthy"]:
+            self._failing_since = None
+        elif not (error := use_all_partitions(self._cluster, timeout=10)):
+            self._journal.count("times that a new client has confirmed 'healthy'")
             self._failing_since = None
         elif self._failing_since is None:
             self._failing_since = begin
@@ -27,15 +40,3 @@ class HealthProbe:
             self._failing_since = None
             self._journal.fail("wrong health", f"For {_LIMIT_S} s, the cluster has said that it is "
                                                f"healthy, but new clients have failed: {error}")
-
-    def _use_all_partitions(self):
-        """Returns the error, or None."""
-        lines = "".join(json.dumps({"partition": it, "value": "probe"}) + "\n" for it in range(_PARTITIONS))
-        try:
-            self._cluster.command("produce", _TOPIC, "--format", "json", "--keep-partitions",
-                                  stdin=lines, timeout=10)
-            self._cluster.command("consume", _TOPIC, "--tail", 1, "--exit-at-end", timeout=10)
-        except CommandFailed as failure:
-            return str(failure)
-        self._journal.count("times that a new client has confirmed 'healthy'")
-        return None

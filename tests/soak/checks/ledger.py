@@ -46,6 +46,7 @@ class Ledger:
         self._log = {}
         self._read_by_group = collections.defaultdict(set)
         self._positions = collections.Counter()
+        self._starts = collections.Counter()
 
     def add_write(self, write, value):
         write.name, write.is_tombstone = name_of(write.key, value), value is None
@@ -57,6 +58,11 @@ class Ledger:
         with self._lock:
             for record in records:
                 self._add_read(consumer, group, record)
+
+    def start_group_at(self, group, offsets):
+        """Expects a new group to begin at these offsets, by partition."""
+        for partition, offset in offsets.items():
+            self._starts[group, partition] = offset
 
     def position(self, group, partition):
         """Returns the offset after the highest one that the group has read."""
@@ -128,6 +134,8 @@ class Ledger:
             self._report("aborted record", f"{read}, but its transaction is open or aborted.")
         if self._log.setdefault(place, write) is not write:
             self._report("lost record", f"{read}, where {self._log[place].name} was before.")
+        if record.offset < (start := self._starts[group, record.partition]):
+            self._report("lost offset", f"{read}, although its group was set to offset {start}.")
         # A group may read records again. Replicas delete records at different times.
         position = self._positions[group, record.partition]
         is_new = place not in self._read_by_group[group]
@@ -166,6 +174,7 @@ class Ledger:
         latest = {it.key: it for it in final}
         for record in final if self._keeps_all else (it for it in latest.values() if it.value):
             for group, places in self._read_by_group.items():
-                if record.offset < self._positions[group, record.partition] and record[:2] not in places:
+                key = group, record.partition
+                if self._starts[key] <= record.offset < self._positions[key] and record[:2] not in places:
                     self._report("skipped record", f"the group {group} has skipped offset "
                                                    f"{record.offset} of partition {record.partition}.")

@@ -26,6 +26,7 @@ class Library:
     # Whether its producers are idempotent and have transactions.
     exactly_once: bool = True
     skips_aborted_records: bool = True
+    has_workers: bool = False
 
 
 def _python(packages, driver):
@@ -53,11 +54,11 @@ def _go(build, driver):
 
 
 LIBRARIES = {library.name: library for library in (
-    Library("conclave-cpp", lambda it: [it / "conclave_cpp"], ("consumer",), kafka=False),
-    Library("conclave-python", _conclave_python, ("consumer",), kafka=False),
+    Library("conclave-cpp", lambda it: [it / "conclave_cpp"], ("consumer",), kafka=False, has_workers=True),
+    Library("conclave-python", _conclave_python, ("consumer",), kafka=False, has_workers=True),
     Library("librdkafka", lambda _: _python(install.protocol_packages(), "librdkafka.py"),
-            ("consumer", "classic")),
-    Library("java", _java, ("consumer", "classic")),
+            ("consumer", "classic"), has_workers=True),
+    Library("java", _java, ("consumer", "classic"), has_workers=True),
     Library("franz-go", _go(install.franz_go_program, "franz_go.go"), ("consumer", "classic")),
     # KafkaJS calls its idempotent producer experimental. No other library has its assignor.
     Library("kafkajs", lambda _: ["env", f"NODE_PATH={install.kafkajs()}", "node", _DRIVERS / "kafkajs.js"],

@@ -1,6 +1,7 @@
 // The driver of Kafka's Java client; see README.md.
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.*;
 import java.net.*;
@@ -18,6 +19,7 @@ public class Driver implements AutoCloseable {
   private JsonNode options;
   private KafkaProducer<String, String> producer;
   private KafkaConsumer<String, String> consumer;
+  private KafkaShareConsumer<String, String> worker;
 
   private String option(String name) {
     return options.get(name).asText();
@@ -42,7 +44,12 @@ public class Driver implements AutoCloseable {
           new StringSerializer(), new StringSerializer());
       if (!option("transactional_id").isEmpty()) producer.initTransactions();
     }
-    if (!option("input").isEmpty()) {
+    if (option("protocol").equals("share")) {
+      worker = new KafkaShareConsumer<>(settings(Map.of("group.id", option("group"),
+          "share.acknowledgement.mode", "explicit", "max.poll.records", 50)),
+          new StringDeserializer(), new StringDeserializer());
+      worker.subscribe(List.of(option("input")));
+    } else if (!option("input").isEmpty()) {
       consumer = new KafkaConsumer<>(settings(Map.of("group.id", option("group"),
           "group.protocol", option("protocol"), "client.rack", option("rack"),
           "isolation.level", "read_committed", "auto.offset.reset", "earliest",
@@ -63,10 +70,41 @@ public class Driver implements AutoCloseable {
 
   private void poll(ObjectNode response) {
     var records = response.putArray("records");
-    for (var it : consumer.poll(Duration.ofMillis(500))) {
-      records.addObject().put("partition", it.partition()).put("offset", it.offset())
-          .put("key", it.key()).put("value", it.value());
-    }
+    for (var it : consumer.poll(Duration.ofMillis(500))) describe(it, records.addObject());
+  }
+
+  private static void describe(ConsumerRecord<String, String> record, ObjectNode target) {
+    target.put("partition", record.partition()).put("offset", record.offset())
+        .put("key", record.key()).put("value", record.value());
+  }
+
+  private void doJob(ConsumerRecord<String, String> job, ObjectNode attempt) throws Exception {
+    long kind = job.offset() % 20, count = job.deliveryCount().orElseThrow();
+    var outcome = kind == 0 ? AcknowledgeType.REJECT
+        : kind == 1 || (kind == 2 && count == 1) ? AcknowledgeType.RELEASE : AcknowledgeType.ACCEPT;
+    describe(job, attempt.putObject("record"));
+    attempt.put("count", count).put("outcome", outcome.toString()).put("begin", System.nanoTime());
+    Thread.sleep(job.offset() % 200 == 3 ? 4000 : 5);
+    attempt.put("end", System.nanoTime()).put("error", "the commit has no result");
+    worker.acknowledge(job, outcome);
+  }
+
+  private void takeAttempts(ObjectNode response) throws Exception {
+    ArrayNode attempts = response.put("is_running", worker != null).putArray("attempts");
+    if (worker == null) return;
+    for (var job : worker.poll(Duration.ofMillis(500))) doJob(job, attempts.addObject());
+    worker.commitSync().forEach((partition, error) -> {
+      for (JsonNode it : attempts) {
+        if (it.at("/record/partition").asInt() != partition.partition()) continue;
+        ((ObjectNode) it).put("error", error.map(Object::toString).orElse(""));
+      }
+    });
+  }
+
+  private void stopWorker() {
+    var stopping = worker;
+    worker = null;
+    if (stopping != null) stopping.close();
   }
 
   private Map<TopicPartition, OffsetAndMetadata> offsets(JsonNode request) {
@@ -96,6 +134,8 @@ public class Driver implements AutoCloseable {
         case "begin" -> producer.beginTransaction();
         case "abort" -> producer.abortTransaction();
         case "commit" -> commit(request);
+        case "take_attempts" -> takeAttempts(response);
+        case "stop_worker" -> stopWorker();
         default -> throw new IllegalArgumentException("unknown request " + request);
       }
     } catch (AuthenticationException error) {
@@ -111,6 +151,7 @@ public class Driver implements AutoCloseable {
   public void close() {
     if (producer != null) producer.close(Duration.ofSeconds(5));
     if (consumer != null) consumer.close();
+    stopWorker();
   }
 
   private static void serve(Socket socket) {

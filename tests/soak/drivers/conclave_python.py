@@ -2,16 +2,15 @@
 
 import collections
 import concurrent.futures
-import time
 
 from conclave import ClientConfig, ConclaveError, GroupConsumer, Producer, Reject, Release, TransactionalProducer, Worker
 
-from serving import describe_record, serve
+from serving import describe_record, do_job, serve
 
 
 class RecordingWorker:
     def __init__(self, *arguments, **options):
-        self._times, self._attempts = {}, collections.deque()
+        self._done, self._attempts = {}, collections.deque()
         self._worker = Worker(*arguments, concurrency=2, prefetch=4, on_result=self._add, **options)
         self._running = concurrent.futures.ThreadPoolExecutor(1).submit(self._worker.run, self._handle)
 
@@ -25,19 +24,14 @@ class RecordingWorker:
         return self._running.exception()
 
     def _handle(self, job):
-        begin = time.monotonic_ns()
-        time.sleep(4 if job.offset % 200 == 3 else 0.005)
-        self._times[id(job)] = {"begin": begin, "end": time.monotonic_ns()}
-        if job.offset % 20 == 0:
-            raise Reject
-        if job.offset % 20 == 1 or (job.offset % 20 == 2 and job.delivery_count == 1):
-            raise Release
+        done = self._done[id(job)] = do_job(job.offset, job.delivery_count)
+        if done["outcome"] != "accept":
+            raise Reject if done["outcome"] == "reject" else Release
 
     def _add(self, result):
         job = result.job
         self._attempts.append({"record": describe_record(job.partition, job.offset, job.key, job.value),
-                               "count": job.delivery_count, "outcome": result.outcome,
-                               "error": str(result.error or ""), **self._times.pop(id(job))})
+                               **self._done.pop(id(job)), "outcome": result.outcome, "error": str(result.error or "")})
 
 
 class Client:

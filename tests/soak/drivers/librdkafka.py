@@ -1,10 +1,23 @@
 """The driver of librdkafka, through confluent-kafka; see README.md."""
 
-from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
+from confluent_kafka import AcknowledgeType, Consumer, KafkaException, Producer, ShareConsumer, TopicPartition
 
-from serving import describe_record, serve
+from serving import describe_record, do_job, serve
 
 _TIMEOUT_S = 60
+
+
+def _do_jobs(consumer):
+    """Does the jobs of one poll, and returns their attempts."""
+    attempts = []
+    for job in consumer.poll(0.5):
+        if job.error():
+            raise KafkaException(job.error())
+        attempts.append({"record": describe_record(job.partition(), job.offset(), job.key(), job.value()),
+                         **do_job(job.offset(), job.delivery_count())})
+        consumer.acknowledge(job, AcknowledgeType[attempts[-1]["outcome"].upper()])
+    errors = {it.partition: str(error or "") for it, error in consumer.commit_sync(_TIMEOUT_S).items()}
+    return [{**it, "error": errors.get(it["record"]["partition"], "the commit has no result")} for it in attempts]
 
 
 class Client:
@@ -28,7 +41,11 @@ class Client:
                                        "compression.type": options["compression"]})
             if transactions:
                 self._producer.init_transactions(_TIMEOUT_S)
-        if options["input"]:
+        if options["protocol"] == "share":
+            self._consumer = ShareConsumer({**common, "group.id": options["group"], "max.poll.records": 50,
+                                            "share.acknowledgement.mode": "explicit"})
+            self._consumer.subscribe([options["input"]])
+        elif options["input"]:
             self._consumer = Consumer({
                 **common, "group.id": options["group"], "group.protocol": options["protocol"],
                 "client.rack": options["rack"], "auto.offset.reset": "earliest",
@@ -73,6 +90,14 @@ class Client:
             self._producer.send_offsets_to_transaction(
                 self._offsets(offsets), self._consumer.consumer_group_metadata(), _TIMEOUT_S)
         self._producer.commit_transaction(_TIMEOUT_S)
+
+    def take_attempts(self):
+        is_running = self._consumer is not None
+        return {"is_running": is_running, "attempts": _do_jobs(self._consumer) if is_running else []}
+
+    def stop_worker(self):
+        consumer, self._consumer = self._consumer, None
+        consumer.close()
 
     def close(self):
         if self._consumer is not None:

@@ -3,6 +3,7 @@
 import json
 import logging
 import socketserver
+import time
 
 
 def serve(client_class, error_class):
@@ -28,6 +29,14 @@ def serve(client_class, error_class):
     with socketserver.ThreadingTCPServer(("127.0.0.1", 0), Handler) as server:
         print(server.server_address[1], flush=True)
         server.serve_forever()
+
+
+def do_job(offset, count):
+    """Returns the fields of the attempt that do not depend on the library."""
+    begin = time.monotonic_ns()
+    time.sleep(4 if offset % 200 == 3 else 0.005)
+    outcome = {0: "reject", 1: "release", 2: "release" if count == 1 else "accept"}.get(offset % 20, "accept")
+    return {"count": count, "outcome": outcome, "begin": begin, "end": time.monotonic_ns()}
 
 
 def describe_record(partition, offset, key, value):

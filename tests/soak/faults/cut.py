@@ -1,6 +1,7 @@
 """Separates a node from some other nodes. The clients still reach all of them."""
 
 WEIGHT = 2
+SINGLE_WEIGHT = 4
 
 
 def inject(fault):

@@ -1,5 +1,7 @@
 """Fills one disk of a broker, nearly or to the last byte."""
 
+SINGLE_WEIGHT = 1
+
 
 def inject(fault):
     node = fault.take("broker")

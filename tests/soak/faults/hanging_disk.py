@@ -1,5 +1,7 @@
 """Makes all writes to one disk wait."""
 
+SINGLE_WEIGHT = 1
+
 
 def inject(fault):
     node = fault.take()

@@ -2,6 +2,8 @@
 
 import signal
 
+SINGLE_WEIGHT = 1
+
 
 def inject(fault):
     node = fault.take()

@@ -1,22 +1,24 @@
 """Takes the power from one, two or all machines at the same moment."""
 
 import contextlib
-import signal
+import time
 
 WEIGHT = 2
+SINGLE_WEIGHT = 1
 
 
 def inject(fault):
     nodes = fault.take_up_to(100 if fault.is_final else fault.random.choice([1, 2, 100]))
     with fault.active(f"The power fails for {', '.join(map(str, nodes))}."):
         for node in nodes:
-            node.send_signal(signal.SIGSTOP)
+            for disk in node.disks:
+                disk.stop_flushing()
+        time.sleep(0.2)
         with contextlib.ExitStack() as links:
             for node in nodes:
                 links.enter_context(node.host.unplugged())
-                for disk in node.disks:
-                    disk.fail()
-                node.kill()
+            for node in nodes:
+                node.lose_power()
             fault.hold()
         for node in nodes:
             for disk in node.disks:

@@ -1,5 +1,7 @@
 """Separates a node from all other nodes and from the clients."""
 
+SINGLE_WEIGHT = 1
+
 
 def inject(fault):
     node = fault.take()

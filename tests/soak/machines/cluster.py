@@ -1,4 +1,4 @@
-"""A cluster as in production: TLS, racks, host names, four shards and two disks for each broker."""
+"""A cluster as in production: TLS, racks, host names, and four shards for each broker."""
 
 import itertools
 import json
@@ -30,11 +30,12 @@ _BROKER_SETTINGS = {
 
 class Cluster:
     """Starts with three controllers and four brokers. New processes and the commands of the operator
-    use the directory `programs`. The names of its machines and files begin with `prefix`."""
+    use the directory `programs`. The names of its machines and files begin with `prefix`. The nodes
+    load the libraries `preloads`, and `device_program` serves their disks."""
 
-    def __init__(self, directory, programs, clock_library, journal, network, store, prefix=""):
+    def __init__(self, directory, programs, preloads, device_program, journal, network, store, prefix=""):
         self.directory, self.programs, self.prefix = directory, programs, prefix
-        self.clock_library, self.journal = clock_library, journal
+        self.preloads, self.device_program, self.journal = preloads, device_program, journal
         self.network, self.store = network, store
         self._authority = directory / f"{prefix}authority"
         self.ca_file = self._authority / "ca.crt"
@@ -60,7 +61,9 @@ class Cluster:
 
     def start_broker(self, rack):
         """Returns a new broker. The caller adds it to `brokers`."""
-        node = Node(self, "broker", next(self._broker_ids))
+        number = next(self._broker_ids)
+        # Only with one directory, which is the default, do shards run on network and sync threads.
+        node = Node(self, "broker", number, disks=1 + number % 2)
         for disk in node.disks:
             self.format(node, disk)
         self._install(node, {

@@ -1,33 +1,39 @@
-"""A disk of a node: an ext4 file system on a loop device."""
+"""A disk of a node: an ext4 file system on a device with a volatile write cache."""
 
 import contextlib
 import fcntl
 import os
 import shutil
 import struct
-import time
 
-from machines.system import CommandFailed, run
+from machines.device import Device
+from machines.system import run
 
 _BYTES = 2 << 30
 _EXT4_IOC_SHUTDOWN, _WITHOUT_FLUSH = 0x8004587D, 2
 
 
 class Disk:
-    """`path` is the mount point. The sparse file PATH.image has the contents."""
+    """`path` is the mount point. The sparse file PATH.image has the contents. `program` is volatile_device."""
 
-    def __init__(self, path):
-        self.path, self._image = path, path.with_suffix(".image")
+    def __init__(self, path, program):
+        self.path, self._image, self._program = path, path.with_suffix(".image"), program
         path.mkdir()
         self._create()
 
+    def stop_flushing(self):
+        """Lets no further sync end, so that fail() meets writes that are under way."""
+        self._device.set_flush_time(3600)
+
     def fail(self):
-        """Loses all data that is not synced. Each later access fails, until remount()."""
+        """Loses the page cache, and some or all of the disk's cache. Each later access fails, until remount()."""
         descriptor = os.open(self.path, os.O_RDONLY)
+        self._device.lose_power()
         fcntl.ioctl(descriptor, _EXT4_IOC_SHUTDOWN, struct.pack("I", _WITHOUT_FLUSH))
         os.close(descriptor)
 
     def remount(self):
+        """Call this after fail()."""
         self._unmount()
         self._mount()
 
@@ -48,6 +54,13 @@ class Disk:
         run("fsfreeze", "--unfreeze", self.path)
 
     @contextlib.contextmanager
+    def slowed(self, seconds):
+        """Makes each flush take this long. A sync that changes the size of a file needs two flushes."""
+        self._device.set_flush_time(seconds)
+        yield
+        self._device.set_flush_time(0)
+
+    @contextlib.contextmanager
     def filled(self, free_bytes):
         ballast = self.path / "ballast"
         with open(ballast, "wb") as file:
@@ -65,13 +78,8 @@ class Disk:
         self._mount()
 
     def _mount(self):
-        run("mount", "-o", "loop,noinit_itable", self._image, self.path)
+        self._device = Device(self._program, self._image, self.path)
 
     def _unmount(self):
+        self._device.lose_power()
         run("umount", self.path)
-        # A namespace that is just ending keeps the file system alive, and the next mount would get it.
-        deadline = time.monotonic() + 30
-        while run("losetup", "--associated", self._image):
-            if time.monotonic() > deadline:
-                raise CommandFailed(f"{self._image} is still in use 30 s after it was unmounted")
-            time.sleep(0.05)

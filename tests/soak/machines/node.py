@@ -17,14 +17,13 @@ _TIMEOUT_S = 120
 class Node:
     """Only the thread that holds `owner` may change the node."""
 
-    def __init__(self, cluster, role, node_id):
+    def __init__(self, cluster, role, node_id, disks=1):
         self.role, self.id, self.name = role, node_id, f"{cluster.prefix}{role}-{node_id}"
         self.directory = cluster.directory / self.name
         self.directory.mkdir()
         self.host = Host(cluster.network, self.name)
         self.address = f"{self.host.name}:{7400 if role == 'broker' else 7300}"
-        self.disks = [Disk(self.directory / f"disk{number}")
-                      for number in ((1, 2) if role == "broker" else (1,))]
+        self.disks = [Disk(self.directory / f"disk{number + 1}", cluster.device_program) for number in range(disks)]
         self.settings = {}
         self.owner = threading.Lock()
         # The exit codes with which the current process may end. A negative one is a signal.
@@ -52,7 +51,7 @@ class Node:
             self._process = subprocess.Popen(
                 [*self.host.prefix, "sh", "-c",
                  'mount --bind "$0" /proc/sys/kernel/random/boot_id && exec env "$@"',
-                 self.directory / "boot_id", f"LD_PRELOAD={self._cluster.clock_library}",
+                 self.directory / "boot_id", f"LD_PRELOAD={':'.join(map(str, self._cluster.preloads))}",
                  f"CLOCK_SHIFT_FILE={self.directory / 'clock'}",
                  self._cluster.programs / f"conclave-{self.role}", "--config", config],
                 stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=log, start_new_session=True)
@@ -70,6 +69,14 @@ class Node:
         self.expected_exits.add(-signal.SIGKILL)
         self.send_signal(signal.SIGKILL)
         self._watcher.join(_TIMEOUT_S)
+
+    def lose_power(self):
+        # The process must not see the errors of its disks, but cannot end while it waits for a flush.
+        self.expected_exits.add(-signal.SIGKILL)
+        self.send_signal(signal.SIGKILL)
+        for disk in self.disks:
+            disk.fail()
+        self.await_exit()
 
     def stop(self):
         self.expected_exits.add(0)

@@ -9,6 +9,8 @@ import sys
 STOP_SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 _CLONE_NEWNS, _CLONE_NEWPID, _CLONE_NEWNET = 0x20000, 0x20000000, 0x40000000
 _PR_SET_PDEATHSIG = 1
+# A descriptor of the mount namespace in which the soak was started.
+OUTER_MOUNTS = os.open("/proc/self/ns/mnt", os.O_RDONLY)
 # Nobody can kill a process that waits for a frozen disk. This script runs outside the soak, and thaws
 # all disks when its input ends. The second pass is for a disk that was just being frozen.
 _THAW = """read end; for pause in 0 1; do sleep $pause; for disk in "$0"/*/disk?; do
@@ -23,11 +25,11 @@ class CommandFailed(Exception):
         self.output = output
 
 
-def run(*command, stdin="", timeout=120):
+def run(*command, stdin="", timeout=120, pass_fds=()):
     """Returns the standard output of a command, or raises CommandFailed."""
     words = [str(word) for word in command]
     result = subprocess.run(words, input=stdin, capture_output=True, text=True, timeout=timeout,
-                            start_new_session=True, check=False)
+                            pass_fds=pass_fds, start_new_session=True, check=False)
     if result.returncode != 0:
         raise CommandFailed(f"{os.path.basename(words[0])} {' '.join(words[1:])} exited "
                             f"{result.returncode}: {(result.stderr or result.stdout)[-1500:].strip()}",

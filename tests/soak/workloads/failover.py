@@ -1,5 +1,5 @@
 """A link copies two topics to the second cluster. The applications fail over to it, and return when the
-first cluster has become the copy. This repeats with new topics. It needs --link."""
+first cluster has become the copy. This repeats with new topics."""
 
 from applications.link import Link, add_link_user
 from applications.member import Member

@@ -41,7 +41,7 @@ def _work_and_check(episode, group, dead):
     Producer(topic, episode.libraries(), rest=0.5).start()
     Transactor(topic, episode.libraries(exactly_once=True)).start()
     for lifetime in (8, 25, 120):
-        Worker(topic, episode.libraries(kafka=False), lifetime, group, attempts).start()
+        Worker(topic, episode.libraries(has_workers=True), lifetime, group, attempts).start()
     soak.progress.until(lambda: attempts, f"{group} gets its first job")
     for _ in range(3):
         episode.work(10)
