@@ -42,6 +42,15 @@ class GroupTest(ClusterCase):
         self.cluster.must("offsets", "set", topic, topic, "--to", "1:1")
         self.assertGreaterEqual(min(self.committed_epochs(topic)), 0)
 
+    def test_the_last_commit_has_a_leader_epoch(self):
+        topic = self.create(records=3)
+        consumer = self.member(topic, auto_commit_interval=3600)
+        consumer.poll(TIMEOUT_S, 1)
+        consumer.poll(TIMEOUT_S, 1)
+        consumer.close()
+        self.assertGreater(self.committed(topic)[0], 0)
+        self.assertGreaterEqual(self.committed_epochs(topic)[0], 0)
+
     def test_a_slow_iteration_stays_in_the_group_and_commits_its_progress(self):
         topic = self.create(records=100)
         consumer = self.member(topic, max_poll_interval=3, auto_commit_interval=0.05)

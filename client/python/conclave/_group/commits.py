@@ -190,7 +190,9 @@ class Committer:
         if held.revoked:
             return held.epoch if held.last is not None and offset <= held.last else -1
         partition = self._reader.find(name)
-        if partition is None or partition.epoch < 0 or offset > partition.position:
+        if partition is None:  # The consumer is closing.
+            return held.epoch
+        if partition.epoch < 0 or offset > partition.position:
             return -1
         return partition.epoch
 

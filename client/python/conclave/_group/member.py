@@ -217,6 +217,9 @@ class GroupMember:
         Raises the first error."""
         self._state = _State.CLOSED
         self._rebalancer.close()
+        for name, held in self._held.items():
+            if (partition := self.reader.find(name)) is not None:
+                held.epoch = partition.epoch
         self.reader.assign({})
         try:
             # In both cases, the position that the reset policy chose is committed.
@@ -292,6 +295,9 @@ class GroupMember:
         held = self._held.get(event.partition)
         if event.kind == "truncated" and held is not None:
             held.received = None
+            # A higher offset would skip the records that replace the lost ones.
+            if held.consumed is not None:
+                held.consumed = min(held.consumed, event.to_offset)
         if event.kind == "reset" and held is not None:
             held.chosen = event.to_offset
             held.consumed = held.received = None
