@@ -447,6 +447,14 @@ ProduceConnection& Producer::Core::ConnectionTo(const MetadataCache::Leader& lea
 
 void Producer::Core::OnAnswer(const ProduceConnection& from, const ProduceConnection::Item& item,
                               const v1::ProducePartitionResult& result) {
+  // No earlier attempt can have stored this batch, so the log has other records with its sequence
+  // numbers. This happens after a topic was undeleted under another name.
+  if (result.duplicate() && !item.batch->uncertain) {
+    return Failed(from, item,
+                  MakeError(v1::OUT_OF_ORDER_SEQUENCE_NUMBER,
+                            "earlier records of this producer have the same sequence numbers"),
+                  /*unknown=*/false, /*may_have_moved=*/false);
+  }
   const v1::ErrorCode code = result.error().code();
   if (code == v1::NONE || code == v1::DUPLICATE_SEQUENCE_NUMBER) {
     last_failure_ = absl::OkStatus();

@@ -61,6 +61,14 @@ class ProducerTest(ClusterCase):
         self.assertEqual(sum(map(int, logged)), 200)
         return len(self.batch_headers(topic))
 
+    def test_a_record_for_a_topic_with_a_new_name_is_no_duplicate(self):
+        topic = self.create()
+        with Producer(self.bootstrap) as producer:
+            producer.send(topic, b"old").result(TIMEOUT_S)
+            self.cluster.must("topic", "delete", topic)
+            self.cluster.must("topic", "undelete", topic, "--as", topic + "-new")
+            self.assertEqual(producer.send(topic + "-new", b"new").result(TIMEOUT_S).offset, 1)
+
     def test_records_without_a_key_fail_alone_and_batches_stay_large(self):
         topic = self.create(configs={"cleanup.policy": "compact"})
         self.assertEqual(

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "client/producer/producer.h"
 #include "common/network/rpc/fetch_payloads.h"
 #include "common/network/rpc/produce_payloads.h"
 #include "tests/simulation/cluster/scenario.h"
@@ -36,6 +37,27 @@ class UndeleteScenario : public Scenario {
     return plane().DiskOf(broker).Exists("data/" + name).value();
   }
 };
+
+TEST_P(UndeleteScenario, ARecordForTheNewNameIsNoDuplicateOfOneForTheOldName) {
+  ASSERT_EQ(cluster_.CreateTopic("t", 1, 3), "");
+  client::ProducerOptions options;
+  options.bootstrap = plane().BrokerEndpoints();
+  client::Producer producer(options, cluster_.transport(), cluster_.executor(), Random(1));
+  const auto write = [&](const std::string& topic) {
+    client::ProducerRecord record;
+    record.value = record.topic = topic;
+    EXPECT_TRUE(
+        producer.Send(record, [](const client::Delivery& sent) { EXPECT_TRUE(sent.status.ok()); })
+            .ok());
+    cluster_.RunFor(Duration::Seconds(5));
+  };
+  write("t");
+  EXPECT_EQ(cluster_.DeleteTopic("t"), "");
+  EXPECT_EQ(Undelete("u"), "");
+  write("u");
+  EXPECT_THAT(cluster_.ReadAll("u", 0), ElementsAre("t", "u"));
+  cluster_.executor().Stop();
+}
 
 TEST_P(UndeleteScenario, TwoTopicsWithOneNameKeepTheirRecordsThroughAPowerLoss) {
   ASSERT_EQ(cluster_.CreateTopic("t", 1, 3), "");
