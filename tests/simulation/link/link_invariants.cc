@@ -62,8 +62,10 @@ void LinkInvariants::OnOffset(const Place& place, const std::string& group,
   const std::string what =
       "the offset " + ToString(offset.offset) + " of " + group + " in " + place.text();
   if (offset.offset > history.LogOf(place).highest_end) copy_.Check(what + " is beyond the copy");
-  if (offset.leader_epoch != LeaderEpoch(-1))
-    copy_.Check(what + " has a leader epoch of the source");
+  const LeaderEpoch epoch = offset.leader_epoch.value_or(LeaderEpoch(-1));
+  if (epoch < LeaderEpoch(0) ||
+      epoch > history.image().FindPartition(history.IdOf(place))->leader_epoch)
+    copy_.Check(what + " has no leader epoch of this cluster");
   if (moved_.contains({place, group})) copy_.Check(what + " replaces the group's own commit");
 }
 
