@@ -16,6 +16,7 @@
 #include "common/data/metadata/acl.h"
 #include "common/data/metadata/testing.h"
 #include "common/network/rpc/admin_methods.h"
+#include "common/network/rpc/controller_methods.h"
 #include "common/network/rpc/fetch_payloads.h"
 #include "common/network/rpc/group_methods.h"
 #include "common/network/rpc/link_methods.h"
@@ -485,6 +486,7 @@ TEST_P(Operations, CanBeCalledWithoutGrpcAndRefusedByPrincipal) {
   TryRefusal(admin_methods::kVerifyBucket, v1::VerifyBucketRequest());
   TryRefusal(admin_methods::kAlterBucket, v1::AlterBucketRequest());
   EXPECT_FALSE(Try(admin_methods::kGetBucket, v1::GetBucketRequest()).has_bucket());
+  TryMethodOfBrokers(controller_methods::kProbeNodes);
   // The test must cover all operations except those that brokers call on each other.
   for (const std::string& name : table_->Names()) {
     if (name.find("ReplicationService") != std::string::npos) continue;
