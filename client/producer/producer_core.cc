@@ -448,7 +448,7 @@ ProduceConnection& Producer::Core::ConnectionTo(const MetadataCache::Leader& lea
 void Producer::Core::OnAnswer(const ProduceConnection& from, const ProduceConnection::Item& item,
                               const v1::ProducePartitionResult& result) {
   // No earlier attempt can have stored this batch, so the log has other records with its sequence
-  // numbers. This happens after a topic was undeleted under another name.
+  // numbers. Below feature level 6, this happens after a topic was undeleted under another name.
   if (result.duplicate() && !item.batch->uncertain) {
     return Failed(from, item,
                   MakeError(v1::OUT_OF_ORDER_SEQUENCE_NUMBER,

@@ -39,6 +39,18 @@ absl::Status MissingFirstBatch(const Replica& replica, const BatchHeader& header
                    std::string(UnknownProducer(replica, header).message()));
 }
 
+// A producer may take an undeleted topic for a new one, and use its sequence numbers again. Returns
+// an error unless the batch at `original` is known to be newer than the undelete.
+absl::Status CheckDuplicate(const Replica& replica, Offset original,
+                            std::optional<LeaderEpoch> undelete_epoch) {
+  const LeaderEpoch epoch = replica.log().epochs().EpochOf(original).value_or(LeaderEpoch(-1));
+  if (!undelete_epoch || epoch >= *undelete_epoch) return absl::OkStatus();
+  return MakeError(v1::OUT_OF_ORDER_SEQUENCE_NUMBER,
+                   replica.name() +
+                       ": the producer has used these sequence numbers before the topic was "
+                       "undeleted. Begin a new epoch with InitProducerId, or restart the producer");
+}
+
 // The permission is checked for the transactional id, so the producer id must belong to that.
 // Otherwise a user could write into the transaction of another.
 bool ContinuesTransaction(const Replica& replica, const BatchHeader& header,
@@ -310,6 +322,8 @@ absl::StatusOr<PreparedAppend> ProduceCall::Prepare(int index, const Replica& re
     return UnknownProducer(replica, batch.header);
   }
   if (known.kind == log::Classification::Kind::kDuplicate) {
+    RETURN_IF_ERROR(
+        CheckDuplicate(replica, known.duplicate_of, context_.undelete_epoch_of(replica.id())));
     return log::AppendResult{known.duplicate_of, known.duplicate_last + 1, /*duplicate=*/true};
   }
   if (batch.header.is_transactional()) {

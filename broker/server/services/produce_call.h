@@ -39,6 +39,8 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
     // See FindLeaderForUpdate() and ReplicaSet::FindForUpdate().
     std::function<absl::StatusOr<ReplicaHandle>(const PartitionName&, Permissions&)> find_leader;
     std::function<ReplicaHandle(const PartitionId&)> find_replica;
+    // Returns PartitionRecord.undelete_epoch.
+    std::function<std::optional<LeaderEpoch>(const PartitionId&)> undelete_epoch_of;
     Executor& executor;
     // Only tests without transactions leave this out.
     VerificationQueue* verifications = nullptr;

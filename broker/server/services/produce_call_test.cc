@@ -61,6 +61,7 @@ class ProduceCallTest : public testing::Test {
       },
       .find_replica =
           [this](const PartitionId&) { return ReplicaHandle(world_.pending, &replica_); },
+      .undelete_epoch_of = [](const PartitionId&) { return std::nullopt; },
       .executor = world_.executor};
 };
 

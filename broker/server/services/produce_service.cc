@@ -1,9 +1,11 @@
 #include "broker/server/services/produce_service.h"
 
+#include <optional>
 #include <utility>
 
 #include "broker/server/services/partition_lookup.h"
 #include "common/base/budget/request_weight.h"
+#include "common/data/metadata/image.h"
 #include "common/network/rpc/request_account.h"
 
 namespace conclave::broker {
@@ -28,6 +30,11 @@ ProduceService::Produce ProduceTo(ReplicaSet& replicas, VerificationQueue& verif
             return FindLeaderForUpdate(replicas, name, permissions);
           },
       .find_replica = [&replicas](const PartitionId& id) { return replicas.FindForUpdate(id); },
+      .undelete_epoch_of =
+          [&replicas](const PartitionId& id) {
+            const Partition* partition = replicas.image().FindPartition(id);
+            return partition != nullptr ? partition->undelete_epoch : std::nullopt;
+          },
       .executor = executor,
       .verifications = &verifications,
       .recompressions = &recompressions,

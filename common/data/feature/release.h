@@ -37,6 +37,10 @@ inline constexpr FeatureLevel kShareLevel = 5;
 inline constexpr FeatureLevel kOwnerLevel = 6;
 // From this level on, a running move follows changes of Kafka's throttle settings.
 inline constexpr FeatureLevel kLiveThrottleLevel = 6;
+// This level stores the leader epoch in which a topic was undeleted.
+inline constexpr FeatureLevel kUndeleteEpochLevel = 6;
+// This level adds the setting group.consumer.heartbeat.interval.ms.
+inline constexpr FeatureLevel kConsumerHeartbeatLevel = 6;
 // Only programs that are built for tests support this level. It includes all real ones.
 inline constexpr FeatureLevel kTestLevel = 1000;
 

@@ -276,6 +276,7 @@ v1::PartitionRecord ToRecord(const PartitionId& id, const Partition& partition) 
     FillReplica(replica, *record.add_replicas());
   if (partition.move) FillMove(*partition.move, *record.mutable_move());
   record.set_is_placed_by_hand(partition.is_placed_by_hand);
+  if (partition.undelete_epoch) record.set_undelete_epoch(partition.undelete_epoch->value());
   for (BrokerId broker : partition.adding) record.add_adding(broker.value());
   for (BrokerId broker : partition.removing) record.add_removing(broker.value());
   return record;
@@ -292,7 +293,8 @@ v1::MetadataRecord RecordOfChange(const PartitionId& id, const Partition& before
   v1::MetadataRecord record;
   if (after.replicas == before.replicas && after.adding == before.adding &&
       after.removing == before.removing && after.move == before.move &&
-      after.is_placed_by_hand == before.is_placed_by_hand) {
+      after.is_placed_by_hand == before.is_placed_by_hand &&
+      after.undelete_epoch == before.undelete_epoch) {
     *record.mutable_partition_change() = ToChangeRecord(id, after);
   } else {
     *record.mutable_partition() = ToRecord(id, after);
@@ -310,6 +312,7 @@ absl::StatusOr<Partition> PartitionFromRecord(const v1::PartitionRecord& record)
     ASSIGN_OR_RETURN(partition.move, ReadMove(record.move()));
   }
   partition.is_placed_by_hand = record.is_placed_by_hand();
+  if (record.has_undelete_epoch()) partition.undelete_epoch = LeaderEpoch(record.undelete_epoch());
   partition.adding = Typed(record.adding());
   partition.removing = Typed(record.removing());
   return partition;
@@ -322,6 +325,7 @@ Partition PartitionAfter(const Partition& before, const v1::PartitionChangeRecor
   after.removing = before.removing;
   after.move = before.move;
   after.is_placed_by_hand = before.is_placed_by_hand;
+  after.undelete_epoch = before.undelete_epoch;
   ReadState(record, after);
   return after;
 }

@@ -88,6 +88,7 @@ struct Partition {
   // See PartitionRecord.
   std::optional<PartitionMove> move;
   bool is_placed_by_hand = false;
+  std::optional<LeaderEpoch> undelete_epoch = {};
 
   // Returns true if replicas move to other brokers.
   bool IsReassigned() const { return !adding.empty() || !removing.empty(); }
@@ -132,8 +133,8 @@ absl::Status CheckSuccession(const Partition& before, const Partition& after);
 
 v1::PartitionRecord ToRecord(const PartitionId& id, const Partition& partition);
 
-// Returns a record without `replicas`, `adding`, `removing`, `move` and `is_placed_by_hand`. Use it
-// only if these have not changed.
+// Returns a record without `replicas`, `adding`, `removing`, `move`, `is_placed_by_hand` and
+// `undelete_epoch`. Use it only if these have not changed.
 v1::PartitionChangeRecord ToChangeRecord(const PartitionId& id, const Partition& partition);
 
 // Returns the partition that a message names with its fields `topic_id` and `partition`. An invalid

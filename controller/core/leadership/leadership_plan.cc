@@ -620,6 +620,15 @@ void LeadershipPlan::SetFlushPolicy(TopicId topic, v1::FlushPolicy policy) {
   }
 }
 
+void LeadershipPlan::BeginUndeleteEpoch(TopicId topic) {
+  const auto& before = image_.FindTopic(topic)->partitions;
+  for (size_t i = 0; i < before.size(); ++i) {
+    Partition& partition = Edit({topic, PartitionIndex(static_cast<int32_t>(i))});
+    partition.leader_epoch = std::max(partition.leader_epoch, before[i].leader_epoch + 1);
+    partition.undelete_epoch = partition.leader_epoch;
+  }
+}
+
 void LeadershipPlan::ElectAllLeaderless() {
   for (const PartitionId& id : image_.PartitionsLedBy(kNoBroker)) ElectIfLeaderless(id);
 }

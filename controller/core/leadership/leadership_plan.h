@@ -113,6 +113,8 @@ class LeadershipPlan {
   void ClearElrs(TopicId topic);
   // Sets the flush policy of all partitions of a topic.
   void SetFlushPolicy(TopicId topic, v1::FlushPolicy policy);
+  // Gives each partition of a topic a new leader epoch, and stores it as the `undelete_epoch`.
+  void BeginUndeleteEpoch(TopicId topic);
   // Elects a leader for every partition that has none and can have one.
   void ElectAllLeaderless();
   // Elects a leader for the partition if it has none and can have one.

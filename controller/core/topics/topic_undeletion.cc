@@ -106,15 +106,17 @@ absl::StatusOr<Change<v1::UndeleteTopicResponse>> UndeleteTopic(
     return LossNotAllowed(request.name(), change.response.possible_loss());
 
   BatchBuilder builder(now.wall);
-  v1::MetadataRecord record;
-  record.mutable_topic_change()->set_topic_id(topic->id.ToBytes());
-  record.mutable_topic_change()->set_name(name);
-  builder.Add(std::move(record));
   // Unclean elections were suspended while the topic was deleted, so they happen now. Elections of
   // the longest log follow with the next heartbeats.
   LeadershipPlan plan(image, reports);
   if (IsUncleanElectionEnabled(topic->configs)) plan.AllowUncleanElection(topic->id);
+  if (image.feature_level() >= kUndeleteEpochLevel) plan.BeginUndeleteEpoch(topic->id);
   plan.AddRecords(builder);
+  // The records may fill several batches. Clients must see the topic only after the last one.
+  v1::MetadataRecord record;
+  record.mutable_topic_change()->set_topic_id(topic->id.ToBytes());
+  record.mutable_topic_change()->set_name(name);
+  builder.Add(std::move(record));
   change.batches = builder.Take();
   return change;
 }

@@ -16,6 +16,7 @@
 #include "common/data/record/batch_builder.h"
 #include "common/network/rpc/client.h"
 #include "common/network/rpc/produce_payloads.h"
+#include "conclave/v1/admin.pb.h"
 #include "tests/simulation/cluster/client_host.h"
 #include "tests/simulation/cluster/scenario.h"
 
@@ -503,6 +504,26 @@ TEST_P(IdempotenceScenario, R32DuplicatesAreDetectedAfterALongIdleTime) {
   EndAndStartAll([this](int node) { plane().Crash(node); });
   ExpectAllOfIt(cluster_.LeaderOf("t", 0));
   ExpectGoesOn(cluster_.LeaderOf("t", 0));
+}
+
+TEST_P(IdempotenceScenario, NoBatchIsADuplicateOfOneFromBeforeAnUndelete) {
+  ASSERT_EQ(cluster_.CreateTopic("t", 1, 3), "");
+  const int leader = cluster_.LeaderOf("t", 0);
+  InitProducer();
+  ASSERT_EQ(CodeOf(leader, {.sequence = 0}), v1::NONE);
+  ASSERT_EQ(cluster_.DeleteTopic("t"), "");
+  v1::UndeleteTopicRequest request;
+  request.set_name("t");
+  ASSERT_EQ(cluster_.UndeleteTopic(request), "");
+  cluster_.RunFor(Duration::Seconds(1));
+  EXPECT_EQ(CodeOf(leader, {.sequence = 0}), v1::OUT_OF_ORDER_SEQUENCE_NUMBER);
+  EXPECT_EQ(Ask(leader, {.sequence = 2}).base_offset(), 2);
+
+  plane().Kill(leader);
+  cluster_.RunFor(Duration::Seconds(10));
+  const int next = cluster_.LeaderOf("t", 0);
+  EXPECT_EQ(CodeOf(next, {.sequence = 0}), v1::OUT_OF_ORDER_SEQUENCE_NUMBER);
+  EXPECT_TRUE(Ask(next, {.sequence = 2}).duplicate());
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, IdempotenceScenario, testing::Range(1, 11));

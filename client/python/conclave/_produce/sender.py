@@ -209,8 +209,8 @@ class Sender:
             result = await self._request(lane.partition, leader, batch)
             batch.refused_records = result.refused_records
             if result.duplicate and not batch.uncertain:
-                # No earlier attempt can have stored this batch. This happens after a topic was
-                # undeleted under another name.
+                # No earlier attempt can have stored this batch. Below feature level 6, this happens
+                # after a topic was undeleted under another name.
                 raise ConclaveError(ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,
                                     "earlier records of this producer have the same sequence numbers")
             if result.error.code != ErrorCode.DUPLICATE_SEQUENCE_NUMBER or batch.held_back:
