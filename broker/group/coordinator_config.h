@@ -44,8 +44,9 @@ struct CoordinatorConfig {
   // Returns the session timeout from the group's own settings (consumer.session.timeout.ms), if it
   // has one. The function may be empty.
   std::function<std::optional<Duration>(const std::string&)> session_timeout_of_group = nullptr;
-  // The heartbeat interval of a polling member that waits for partitions.
-  Duration polling_interval_in_rebalance = Duration::Milliseconds(200);
+  // The heartbeat interval of polling members (Kafka: group.consumer.heartbeat.interval.ms).
+  // librdkafka also uses it as the timeout of a heartbeat, so it must be long enough for a login.
+  Duration polling_interval = Duration::Seconds(1);
 
   // An empty classic group starts its next generation when no new member has joined for this time
   // (Kafka: group.initial.rebalance.delay.ms). This only saves rebalances.

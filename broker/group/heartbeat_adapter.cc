@@ -161,9 +161,9 @@ void HeartbeatAdapter::Respond(StreamId stream, const absl::Status& status,
 Duration HeartbeatAdapter::IntervalOf(const std::string& group,
                                       const std::string& member_id) const {
   const Member* member = coordinator_.committed().FindMember(group, member_id);
-  const bool waits = member != nullptr && member->Assigned() != member->target;
-  const CoordinatorConfig& config = coordinator_.config();
-  return waits ? config.polling_interval_in_rebalance : config.heartbeat_interval;
+  const Duration interval = coordinator_.config().polling_interval;
+  return member != nullptr ? std::min(interval, member->description->session_timeout / 3)
+                           : interval;
 }
 
 }  // namespace conclave::group

@@ -84,7 +84,7 @@ TEST_F(HeartbeatAdapterTest, APartitionMovesAfterItsOwnerHasReportedTheRevocatio
   EXPECT_NE(a.id, "");
   EXPECT_EQ(a.assigned.size(), 2u);
   b.Poll();
-  EXPECT_EQ(b.last.heartbeat_interval_ms(), 200);
+  EXPECT_EQ(b.last.heartbeat_interval_ms(), 1000);
   a.Poll();
   a.Poll();
   EXPECT_FALSE(a.last.has_assignment());

@@ -24,7 +24,7 @@ Duration DeliveryTime(const MemberDescription& member, const CoordinatorConfig& 
   // A classic member chooses its heartbeat interval, which is shorter than its session timeout.
   if (member.classic) return member.session_timeout;
   // A polling member needs one heartbeat to learn of the revocation, and one to confirm it.
-  return member.polls ? config.heartbeat_interval * 2 : Duration();
+  return member.polls ? config.polling_interval * 2 : Duration();
 }
 
 }  // namespace

@@ -197,6 +197,7 @@ GroupService::GroupService(const BrokerConfig& config, const Random& random, Rep
 void GroupService::SetConfig(const BrokerConfig& config) {
   config_.offsets_retention = config.offsets_retention;
   config_.initial_rebalance_delay = config.initial_rebalance_delay;
+  config_.polling_interval = config.consumer_heartbeat_interval;
   for (const auto& [partition, host] : std::map(coordinators_.hosts()))
     host->Coordinator()->SetConfig(config_);
 }

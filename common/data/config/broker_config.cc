@@ -27,6 +27,16 @@ SettingDefinition CoordinatorMemorySetting(const char* key, const std::string& c
   return definition;
 }
 
+SettingDefinition ConsumerHeartbeatSetting() {
+  SettingDefinition definition = MillisecondsSetting(
+      "group.consumer.heartbeat.interval.ms", 5000, 100, 60'000,
+      "How often a Kafka consumer with group.protocol=consumer sends a heartbeat. At most a third "
+      "of its session timeout applies. A lower value speeds up rebalances, but librdkafka must be "
+      "able to connect and log in within this time.");
+  definition.level = kConsumerHeartbeatLevel;
+  return definition;
+}
+
 absl::StatusOr<std::vector<ListenerConfig>> FurtherListeners(const Settings& settings) {
   ASSIGN_OR_RETURN(auto listeners,
                    ParseListeners(settings.Text("listeners").value_or(""),
@@ -169,6 +179,7 @@ void ReadLiveBrokerSettings(LiveReader read, BrokerConfig& config) {
   read("log.cleaner.io.max.bytes.per.second", config.compaction_bytes_per_second);
   read("offsets.retention.minutes", config.offsets_retention);
   read("group.initial.rebalance.delay.ms", config.initial_rebalance_delay);
+  read("group.consumer.heartbeat.interval.ms", config.consumer_heartbeat_interval);
   read("transaction.max.timeout.ms", config.transaction_max_timeout);
   read("transactional.id.expiration.ms", config.transactional_id_expiration);
   read("producer.id.expiration.ms", config.producer_id_expiration);
@@ -309,6 +320,7 @@ const SettingsSchema& BrokerSettings() {
                      "group.initial.rebalance.delay.ms", 3000, 0, 3600000,
                      "An empty group of Kafka's classic protocol waits this long after each new "
                      "member before its first rebalance.")),
+            Live(kBrokers, ConsumerHeartbeatSetting()),
             Live(kBrokers,
                  MillisecondsSetting("transaction.max.timeout.ms", 15 * 60 * 1000, 1, INT32_MAX,
                                      "The longest timeout that a producer may choose for its "

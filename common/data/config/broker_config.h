@@ -101,6 +101,7 @@ struct BrokerConfig {
   // How long a group without members keeps its committed offsets.
   Duration offsets_retention = Duration::Seconds(7 * 24 * 3600);
   Duration initial_rebalance_delay = Duration::Seconds(3);
+  Duration consumer_heartbeat_interval = Duration::Seconds(5);
   Duration transaction_max_timeout = Duration::Seconds(15 * 60);
   Duration transactional_id_expiration = Duration::Seconds(7 * 24 * 3600);
   // How long the replicas remember an idle producer, and how many they remember together.

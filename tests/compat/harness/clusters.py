@@ -98,7 +98,8 @@ class ConclaveCluster(_Cluster):
         self._run("stop")
         for broker in self.brokers:
             self._configure(broker, {"broker.threads": _SHARDS,
-                                     "group.initial.rebalance.delay.ms": 500, **settings})
+                                     "group.initial.rebalance.delay.ms": 500,
+                                     "group.consumer.heartbeat.interval.ms": 1000, **settings})
         self._run("start", "--no-console")
         self._wait_until_ready()
 

@@ -75,6 +75,7 @@ BrokerConfig ConfigOfBroker(int node, const ControlPlane::Options& options) {
   config.listener = EndpointOf(node);
   config.heartbeat_interval = Duration::Milliseconds(500);
   config.initial_rebalance_delay = Duration::Milliseconds(500);
+  config.consumer_heartbeat_interval = Duration::Seconds(1);
   config.replica_lag_time_max = options.replica_lag_time_max;
   config.file_delete_delay = Duration::Seconds(60);
   config.retention_check_interval = options.retention_check_interval;
