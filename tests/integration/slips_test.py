@@ -100,6 +100,10 @@ class SlipsTest(unittest.TestCase):
             self.assertIn("would keep 1 of its 2 replicas", result.stderr)
             moved = cluster.json("topic", "reassign", "t", "--to", 2, "--replicas", 1)
             self.assertEqual(moved["partitions"][0]["removing"], [1])
+            # The new replica of an unfinished move does not count.
+            cluster.must("produce", "t", stdin=("x" * 1000 + "\n") * 5000)
+            cluster.must("topic", "reassign", "t", "--to", 1, "--throttle", 1024)
+            cluster.must("topic", "reassign", "t", "--to", 2)
 
     def test_create_if_not_exists_keeps_the_topic_and_names_differences(self):
         self.create("kept", ["record"])

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <iostream>
+#include <map>
 #include <memory>
 #include <string>
 #include <vector>
@@ -32,18 +33,29 @@ absl::StatusOr<std::vector<std::string>> TopicsOf(AdminSession& session,
 }
 
 // Returns an error if --to lowers the number of replicas, and --replicas does not confirm that.
-absl::Status CheckNoReplicaIsDropped(const ReassignArguments& arguments, const std::string& topic,
+absl::Status CheckNoReplicaIsDropped(AdminSession& session, const ReassignArguments& arguments,
+                                     const std::string& topic,
                                      const v1::ReassignPartitionsResponse& planned) {
   if (arguments.to.empty() || arguments.replicas > 0) return absl::OkStatus();
+  v1::DescribeTopicsRequest request;
+  request.add_names(topic);
+  ASSIGN_OR_RETURN(const auto described,
+                   session.Call(&client::AdminClient::DescribeTopics, request));
+  // During a move, only the replicas of its target count.
+  std::map<int32_t, int> replicas;
+  for (const v1::TopicDescription& description : described.topics()) {
+    RETURN_IF_ERROR(StatusFromError(description.error()));
+    for (const v1::PartitionDescription& partition : description.partitions())
+      replicas[partition.partition()] = partition.replicas_size() - partition.removing_size();
+  }
   for (const v1::PartitionReassignment& partition : planned.partitions()) {
-    const int dropped = partition.removing_size() - partition.adding_size();
-    if (dropped <= 0) continue;
+    const int present = replicas[partition.partition()];
+    if (partition.brokers_size() >= present) continue;
     return MakeError(
         v1::POLICY_VIOLATION,
         absl::StrCat("--to names the brokers of all replicas, so partition ", partition.partition(),
                      " of topic \"", topic, "\" would keep ", arguments.to.size(), " of its ",
-                     partition.brokers_size() + dropped,
-                     " replicas. If you want that, add --replicas ", arguments.to.size()));
+                     present, " replicas. If you want that, add --replicas ", arguments.to.size()));
   }
   return absl::OkStatus();
 }
@@ -58,8 +70,9 @@ int CheckTopics(AdminSession& session, const Globals& globals, ReassignArguments
   for (const std::string& topic : topics) {
     const auto planned = session.Call(&client::AdminClient::ReassignPartitions,
                                       arguments.RequestFor(topic, globals.timeout_seconds));
-    const absl::Status status =
-        planned.ok() ? CheckNoReplicaIsDropped(arguments, topic, *planned) : planned.status();
+    const absl::Status status = planned.ok()
+                                    ? CheckNoReplicaIsDropped(session, arguments, topic, *planned)
+                                    : planned.status();
     if (!status.ok()) exit_code = ReportTopicError(globals, topic, status);
     // The same error would occur for every topic.
     if (ErrorCodeOf(status) == v1::BROKER_ID_NOT_REGISTERED) break;
