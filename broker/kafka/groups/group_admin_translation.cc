@@ -39,7 +39,7 @@ v1::DescribeGroupsRequest DescribeRequestFor(const std::vector<std::string>& gro
   return describe;
 }
 
-// Kafka's tools print the text of GROUP_ID_NOT_FOUND, and scripts look for it, so it is Kafka's.
+// GROUP_ID_NOT_FOUND has the same text as in Kafka, because tools print it and scripts look for it.
 absl::Status StatusOfGroup(const absl::StatusOr<v1::DescribeGroupsResponse>& result, int index) {
   if (!result.ok()) return result.status();
   const v1::GroupDescription& group = result->groups(index);

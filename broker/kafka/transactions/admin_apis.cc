@@ -15,6 +15,8 @@
 #include "broker/kafka/groups/group_errors.h"
 #include "broker/kafka/groups/group_strings.h"
 #include "common/base/error/error.h"
+#include "common/base/types/ids.h"
+#include "common/data/record/transaction_marker.h"
 #include "common/network/rpc/transaction_methods.h"
 
 namespace conclave::kafka {
@@ -75,8 +77,11 @@ void AddActiveProducers(const v1::PartitionProducers& native,
     out.producer_id = producer.producer_id();
     out.producer_epoch = producer.producer_epoch();
     out.last_sequence = producer.last_sequence();
-    // Clients need some epoch to abort an open transaction. WriteTxnMarkers ignores its value.
-    out.coordinator_epoch = producer.has_transaction_start_offset() ? 0 : -1;
+    // Clients need some epoch to abort a transaction. WriteTxnMarkers ignores its value.
+    out.coordinator_epoch = producer.has_transaction_start_offset() ||
+                                    IsTransactionalProducer(ProducerId(producer.producer_id()))
+                                ? 0
+                                : -1;
     if (producer.has_transaction_start_offset())
       out.current_txn_start_offset = producer.transaction_start_offset();
   }

@@ -17,7 +17,8 @@ final class Broker {
       "auto.create.topics.enable", "num.partitions", "replica.lag.time.max.ms",
       "group.initial.rebalance.delay.ms", "log.retention.check.interval.ms",
       "log.cleaner.backoff.ms", "offsets.retention.minutes", "transaction.max.timeout.ms",
-      "transactional.id.expiration.ms", "producer.id.expiration.ms", "kafka.transaction.version");
+      "transactional.id.expiration.ms", "producer.id.expiration.ms", "kafka.transaction.version",
+      "group.consumer.heartbeat.interval.ms");
 
   final Cluster cluster;
   final int id;
@@ -38,6 +39,7 @@ final class Broker {
         "listener", grpcAddress, "http.listener", httpAddress,
         "kafka.listener", Machine.address(port), "kafka.advertised.listener", "localhost:" + port,
         "auto.create.topics.enable", true, "group.initial.rebalance.delay.ms", 500));
+    settings.put("group.consumer.heartbeat.interval.ms", 1000);
     SETTINGS.stream().filter(wanted::containsKey).forEach(key -> settings.put(key, wanted.get(key)));
     if (wanted.containsKey("broker.rack")) settings.put("rack", wanted.get("broker.rack"));
   }
