@@ -13,7 +13,8 @@
 namespace conclave::fuzz {
 namespace {
 
-// Returns the files of a closed log. An interrupted one also has the files of rare states.
+// Returns the files of a closed log. An interrupted log also has the files that exist only during
+// rare operations.
 Files SampleLog(bool is_interrupted) {
   SimFileSystem fs;
   const auto log = log::PartitionLog::Open(fs, kLogDirectory, SmallLogOptions()).value();

@@ -34,7 +34,7 @@ bool IsPlausibleTimestamp(int64_t timestamp_ms, WallTime now) {
 
 bool IsNewestSegmentAged(const LogFiles& log, WallTime now) {
   const auto first = log.active().first_timestamp_ms();
-  // The replay of the journal has no time, and ends no segment because of its age.
+  // The replay of the journal passes no time, so it never rolls a segment because of its age.
   if (!first || now == WallTime()) return false;
   const int64_t since = log.active_since ? log.active_since->unix_millis() : *first;
   // A wrong timestamp or a corrected clock can put the beginning far into the future. The age is

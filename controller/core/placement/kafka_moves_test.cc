@@ -46,7 +46,7 @@ TEST_F(KafkaThrottleTest, OnlyListedReplicasAreLimitedAndACancellationEndsTheLim
   EXPECT_EQ(P(topic, 1).Target().at(0).broker, BrokerId(1));
 }
 
-// The permission for AlterConfigs is that for a topic of the given name.
+// AlterConfigs checks the permission for a topic of the given name.
 TEST_F(KafkaThrottleTest, AlterConfigsCannotChangeABroker) {
   v1::AlterConfigsRequest request;
   request.set_resource(v1::CONFIG_RESOURCE_BROKER);

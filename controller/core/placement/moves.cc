@@ -66,7 +66,7 @@ Partition RedirectNewReplica(const Partition& before, const PartitionReplica& re
   Partition after = before;
   *std::ranges::find(after.replicas, replica.broker, &PartitionReplica::broker) = replica;
   after.is_placed_by_hand = true;
-  // What the abandoned copy has acknowledged must not count for the new one.
+  // Acknowledgements from the abandoned copy must not count for the new copy.
   ++after.leader_epoch;
   return after;
 }

@@ -30,7 +30,7 @@ def _faulty_library(name, source, main):
         alwayslink = True,
     )
 
-def canary(name, source, caught_by, first_seed = 1, needs = [], size = "medium", tags = []):
+def canary(name, source, caught_by, first_seed = 1, needs = [], size = "medium"):
     """Tests that the simulation detects the bug in <name>.edit.
 
     Args:
@@ -42,7 +42,6 @@ def canary(name, source, caught_by, first_seed = 1, needs = [], size = "medium",
       needs: the features of a seed that help to detect the bug; Swarm::Features() lists them. The
         search skips the seeds without them. A run has a bucket or a queue only if it is among them.
       size: the size of the test. A bug that only few seeds detect needs "large".
-      tags: further tags. With "manual", tools/test leaves the test out.
     """
     _faulty_library(name, source, [":canary_main"])
     conclave_cc_test(
@@ -53,7 +52,7 @@ def canary(name, source, caught_by, first_seed = 1, needs = [], size = "medium",
             "'" + caught_by + "'",
             str(first_seed),
         ] + needs,
-        tags = ["canary"] + tags,
+        tags = ["canary"],
         deps = [name],
     )
 

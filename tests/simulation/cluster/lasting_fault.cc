@@ -124,7 +124,7 @@ std::string LastingFault::WhyNotNamed() {
       node_ < ControlPlane::kControllers ? NodeLabel(NodeId(node_)) : NodeLabel(BrokerId(node_));
   std::string findings = "its findings are:";
   for (const v1::HealthFinding& finding : health->findings()) {
-    // Earlier faults have caused the findings that last.
+    // Findings that remain come from earlier faults.
     if (!finding.lasts() && absl::StrContains(finding.what() + finding.cause(), label)) return "";
     findings += " " + finding.what() + ".";
   }

@@ -98,6 +98,7 @@ void Machines::AddVoters() {
 void Machines::RecoverQuorum() {
   ControlPlane& plane = world_.plane();
   plane.WriteTrace("recover the quorum");
+  model_.QuorumWasLost();
   for (int node = 0; node < ControlPlane::kControllers; ++node) {
     plane.Kill(node);
     plane.WipeController(node);

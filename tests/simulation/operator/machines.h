@@ -7,7 +7,8 @@
 
 namespace conclave::operator_sim {
 
-// What the operator, or an accident, does to the machines. The references must outlive this object.
+// Stops, breaks and repairs machines, as an operator or an accident would. The references must
+// outlive this object.
 class Machines {
  public:
   Machines(World& world, Model& model, RandomOperator& admin)

@@ -226,6 +226,22 @@ void Model::ClusterWasLost(bool is_flushed) {
   dead_letters_.clear();
 }
 
+void Model::QuorumWasLost() {
+  for (const auto& [topic_id, topic] : world_.image().topics()) {
+    for (const PartitionId& id : PartitionsOf(*topic)) {
+      const Partition& partition = *world_.image().FindPartition(id);
+      if (partition.isr.size() < partition.replicas.size()) incomplete_at_recovery_.insert(id);
+    }
+  }
+}
+
+bool Model::MayNeedUncleanElection(const PartitionId& id) const {
+  const Partition* partition = world_.image().FindPartition(id);
+  return lost_disks_.contains(id) ||
+         (partition != nullptr && incomplete_at_recovery_.contains(id) &&
+          absl::StrContains(partition->note, "are lost or damaged"));
+}
+
 void Model::Rejected(int64_t number) {
   dead_letters_.insert(number);
   Update();

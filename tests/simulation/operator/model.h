@@ -47,9 +47,10 @@ class Model {
   // Call this before the cluster is replaced. `is_flushed` says whether a flush of the bucket has
   // completed after the last record.
   void ClusterWasLost(bool is_flushed);
+  void QuorumWasLost();
 
-  // Returns true if the partition has lost a disk that it may need for a clean election.
-  bool MayNeedUncleanElection(const PartitionId& id) const { return lost_disks_.contains(id); }
+  // Returns true if the partition may lack a log that it needs for a clean election.
+  bool MayNeedUncleanElection(const PartitionId& id) const;
   // Returns true if producers may have expired before their retries.
   bool may_have_duplicates() const { return may_have_duplicates_; }
 
@@ -76,6 +77,9 @@ class Model {
   // The topics that the operator has asked to delete. The value is true after a request to purge.
   std::map<TopicId, bool> deleted_;
   std::set<PartitionId> lost_disks_;
+  // The partitions that had a replica outside the ISR when the quorum was lost. That replica may
+  // have no log yet, and the recovered quorum cannot know that it was never in sync.
+  std::set<PartitionId> incomplete_at_recovery_;
   // The partitions in which remote.log.delete.on.disable is about to take effect, each with the
   // time since which all its replicas have been in sync.
   std::map<PartitionId, MonotonicTime> leaving_;

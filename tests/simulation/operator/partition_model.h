@@ -24,7 +24,8 @@ struct SentRecord {
   MonotonicTime sent_at = {};
 };
 
-// What a consumer of committed records has read in a partition, from its start to its end.
+// The records that a consumer with read_committed has read in a partition, from its start to its
+// end.
 struct PartitionContents {
   // The number of the record at each offset.
   std::map<int64_t, int64_t> numbers = {};
@@ -36,7 +37,7 @@ struct PartitionContents {
 // exist from its acknowledgement until a rule of docs/semantics.md, section 9, lets it go.
 class PartitionModel {
  public:
-  // No record takes more space in a log, with its batch and the marker of its transaction.
+  // The greatest size of a record in a log, including its batch and the marker of its transaction.
   static constexpr int64_t kMaxRecordBytes = 400;
 
   // Ignores a record that it knows already.

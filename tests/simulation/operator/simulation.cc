@@ -55,6 +55,7 @@ ConfigMap TopicSettingsWith(const Features& has) {
     settings["min.insync.replicas"] = "1";
     settings["unclean.leader.election.enable"] = "(true|true|false)";
   }
+  if (has.at("retention") && !has.at("bucket")) settings["retention.bytes"] = "(500|3000)";
   if (has.at("unsynced")) settings["flush.policy"] = "replicated";
   return settings;
 }
@@ -95,6 +96,7 @@ class OperatorRun {
     AddMachineSteps();
     for (int i = 0; i < kStepsInRound && world_.violation().empty(); ++i) {
       world_.Choose(steps_)();
+      if (Has("steady_writes")) WriteSomewhere();
       // Most steps follow so soon that the cluster has not finished the previous one.
       world_.RunFor(Duration::Milliseconds(
           world_.random().Between(0, world_.random().Chance(0.1) ? 4'000 : 300)));
@@ -165,10 +167,15 @@ class OperatorRun {
     });
   }
 
+  void WriteSomewhere() {
+    const std::vector<PartitionId> all = ApplicationPartitions(world_.image());
+    if (all.empty()) return;
+    const PartitionId id = world_.Choose(all);
+    writers_.Write(id, world_.random().Between(1, 12)).IgnoreError();
+  }
+
   void AddApplicationSteps() {
-    AddPartitionStep(30, "", [this](const PartitionId& id) {
-      return writers_.Write(id, world_.random().Between(1, 12));
-    });
+    AddStep(30, "", [this] { WriteSomewhere(); });
     AddPartitionStep(10, "transactions", [this](const PartitionId& id) {
       return writers_.WriteTransaction(id, world_.random().Chance(0.7));
     });
@@ -258,8 +265,9 @@ std::map<std::string, bool> FeaturesOf(uint64_t seed) {
       {"lost_disks", 0.3},   {"moves", 0.6},
       {"power_loss", 0.3},   {"queue", 0.5},
       {"racks", 0.2},        {"recovered_quorum", 0.25},
-      {"restore", 0.4},      {"security", 0.3},
-      {"settings", 0.6},     {"shards", 0.3},
+      {"restore", 0.4},      {"retention", 0.5},
+      {"security", 0.3},     {"settings", 0.6},
+      {"shards", 0.3},       {"steady_writes", 0.3},
       {"transactions", 0.3}, {"unclean_elections", 0.4},
       {"undelete", 0.4},     {"unsynced", 0.15},
       {"upgrade", 0.15}};

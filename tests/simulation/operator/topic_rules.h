@@ -7,7 +7,7 @@
 
 namespace conclave::operator_sim {
 
-// What the settings of a topic allow the cluster to do with its records. It follows
+// Describes which records the settings of a topic allow the cluster to delete. It follows
 // docs/configuration.md, and uses none of the server's code for settings.
 struct TopicRules {
   static TopicRules Of(const ConfigMap& own, const ConfigMap& cluster);

@@ -1,5 +1,5 @@
 // Runs the simulation with deliberate bugs in the driver. The expected invariant must detect each
-// of them.
+// of them. simulation_test runs the same seeds without bugs.
 #include <gtest/gtest.h>
 
 #include "tests/simulation/raft/canary_runs.h"
@@ -7,15 +7,6 @@
 
 namespace conclave::raft::sim {
 namespace {
-
-TEST(RaftCanary, TheCorrectCodePassesTheSameSeeds) {
-  for (uint64_t seed = 1; seed <= kCanarySeeds; ++seed) {
-    const RunResult result = RunSeed({.seed = seed});
-    ASSERT_FALSE(result.violation)
-        << "seed " << seed << " violates " << result.violation->invariant << ": "
-        << result.violation->detail << "\nreplay: " << ReplayCommand({.seed = seed});
-  }
-}
 
 TEST(RaftCanary, R1_AForgottenVoteIsDetectedByOneVoteATerm) {
   const CanaryRuns runs = RunCanary(DriverFault::kVoteForgotten, kOneVote, 2);
