@@ -1,10 +1,17 @@
 """The base of the programs that use a topic."""
 
 import itertools
+import os
 import random
 import threading
 
 from clients.client import ClientError
+
+
+def slowdown():
+    """Returns a factor for the pauses and the lifetimes of clients. It grows on an overloaded machine,
+    where logins would otherwise time out, and their repetitions would keep the machine overloaded."""
+    return min(max(os.getloadavg()[0] / (4 * os.cpu_count()), 1), 3)
 
 
 class Application:
@@ -44,7 +51,7 @@ class Application:
         library = self.random.choice(self._libraries)
         self.client = self.episode.open(
             library, f"{self.name}.{next(self._incarnations)}.{library.name}", self.random, **self.options)
-        self._replace_at = self.journal.now() + self._lifetime * self.random.uniform(0.5, 1.5)
+        self._replace_at = self.journal.now() + self._lifetime * self.random.uniform(0.5, 1.5) * slowdown()
 
     def close_client(self):
         if self.client:

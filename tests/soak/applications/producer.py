@@ -5,7 +5,7 @@ import collections
 import itertools
 import math
 
-from applications.application import Application
+from applications.application import Application, slowdown
 from checks.ledger import Outcome, Write
 
 
@@ -26,7 +26,10 @@ class Producer(Application):
 
     def step(self):
         self.acknowledge(self.send(self.draw(self)))
-        self.rest(self.most_rest)
+        self.rest_after_step()
+
+    def rest_after_step(self):
+        self.rest(self.most_rest * slowdown())
 
     def send(self, drawn, **fields):
         """Sends records, and returns their writes, which get the `fields`."""

@@ -32,7 +32,7 @@ class Transactor(Producer):
             self.options["transactional_id"] = self.episode.new_name("id")
             self.close_client()
             self.journal.count("transactions abandoned")
-        self.rest(self.most_rest)
+        self.rest_after_step()
 
     def begin(self, parts):
         """Begins a transaction, sends each list of drawn records, and returns all writes."""
@@ -71,7 +71,7 @@ class AbortedTransactor(Transactor):
             self.topic.fail("aborted record", f"{self.client.name} has committed after 'transaction abort'.")
         self.journal.count("transactions that the operator has aborted")
         self.close_client()
-        self.rest(self.most_rest)
+        self.rest_after_step()
 
 
 class Copier(Transactor):

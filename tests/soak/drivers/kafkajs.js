@@ -24,7 +24,8 @@ class Client {
       brokers: options.bootstrap.split(","),
       clientId: options.name,
       ssl: { ca: [fs.readFileSync(options.ca)] },
-      sasl: { mechanism: "scram-sha-512", username: options.user, password: options.password },
+      // KafkaJS computes SCRAM in JavaScript, which would delay all other clients of this process.
+      sasl: { mechanism: "plain", username: options.user, password: options.password },
       connectionTimeout: 10000,
       logCreator: () => ({ log }) => console.error(options.name, JSON.stringify(log)),
     });
