@@ -222,6 +222,10 @@ class JobsTest(unittest.TestCase):
             found = job_violations([record], {0: 1}, tried, [Letter(record, it) for it in letters], 2)
             self.assertEqual([kind for kind, _ in found], expected, attempts)
         self.assertIn("invented record", dict(job_violations([], {0: 1}, [Attempt(record, 1, "accept", 0, 1, "")], [], 2)))
+        # A Kafka client may acknowledge an older delivery late, but must get no newer one.
+        for count, expected in ((1, []), (3, ["wrong delivery"])):
+            tried = [Attempt(record, 2, "accept", 0, 1, "", 2), Attempt(record, count, "accept", 3, 4, "", 5)]
+            self.assertEqual([kind for kind, _ in job_violations([record], {0: 1}, tried, [], 4)], expected)
 
 
 if __name__ == "__main__":

@@ -1,6 +1,7 @@
 """The application that does the jobs of a share group."""
 
 import contextlib
+import time
 
 from applications.application import Application
 from checks.jobs import Attempt
@@ -32,8 +33,9 @@ class Worker(Application):
     def _collect(self):
         """Returns true if the worker still runs."""
         response = self.client.call("take_attempts")
+        answered = time.monotonic_ns() if self.client.library.kafka else None
         for each in response["attempts"]:
-            attempt = Attempt(Record(**each.pop("record")), **each)
+            attempt = Attempt(Record(**each.pop("record")), **each, answered=answered)
             self._attempts.append(attempt)
             # The balancer moves leaders, so a lock can end without any fault.
             self.journal.count("acknowledgements of jobs that have failed" if attempt.error

@@ -3,8 +3,8 @@
 import collections
 
 # `record` is a Record of the ledger. The handler has run from `begin` to `end`. `error` is empty if
-# the broker has confirmed the outcome.
-Attempt = collections.namedtuple("Attempt", "record count outcome begin end error")
+# the broker has confirmed the outcome. Only Kafka's clients have `answered`, a time after that answer.
+Attempt = collections.namedtuple("Attempt", "record count outcome begin end error answered", defaults=[None])
 Letter = collections.namedtuple("Letter", "record count")
 
 
@@ -20,9 +20,20 @@ def job_violations(records, starts, attempts, letters, limit):
                 yield "invented record", f"the topic has no committed record for {event}."
     for record, (tried, dead) in histories.items():
         is_finished = record.offset < starts[record.partition]
+        tried = [it._replace(error="late") if _may_be_ignored(it, tried, dead, limit) else it for it in tried]
         for kind, text in (*_check_attempts(tried, limit), *_check_end(tried, dead, is_finished, limit)):
             yield kind, (f"offset {record.offset} of partition {record.partition} {text}; "
                          f"its attempts were {[it[1:] for it in tried]}.")
+
+
+def _may_be_ignored(attempt, tried, dead, limit):
+    """On Kafka's protocol, the acknowledgement of a finished record succeeds and has no effect. Returns
+    true if the record may have been finished between this delivery and its acknowledgement."""
+    if attempt.error or attempt.answered is None:
+        return False
+    return any(it.count >= limit for it in dead) or any(
+        it is not attempt and it.outcome != "release" and it.count >= attempt.count and it.end < attempt.answered
+        for it in tried)
 
 
 def _check_attempts(tried, limit):
