@@ -102,7 +102,9 @@ bool World::RunUntil(Duration limit, const std::function<bool()>& done) {
 }
 
 void World::Await(const std::string& failure, const std::function<std::string()>& obstacle) {
-  const MonotonicTime until = now() + Duration::Seconds(120);
+  // The operator limits moves to 2,000 bytes a second, and a partition can reach 600 KB.
+  const MonotonicTime until =
+      now() + Duration::Seconds(image_.MovingPartitions().empty() ? 120 : 420);
   while (violation().empty()) {
     const std::string found = obstacle();
     if (found.empty()) return;

@@ -76,7 +76,8 @@ class World : private ControlPlane::Observer {
   void RunFor(Duration duration) {
     RunUntil(duration, [] { return false; });
   }
-  // Waits until `obstacle` returns "". Reports `failure` as a violation after two minutes.
+  // Waits until `obstacle` returns "". Reports `failure` as a violation after two minutes, or after
+  // seven if replicas are moving.
   void Await(const std::string& failure, const std::function<std::string()>& obstacle);
   // Returns "" if all nodes run, and all replicas of all topics are in sync.
   std::string WhyNotWhole();
