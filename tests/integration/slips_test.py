@@ -102,7 +102,7 @@ class SlipsTest(unittest.TestCase):
             self.assertEqual(moved["partitions"][0]["removing"], [1])
             # The new replica of an unfinished move does not count.
             cluster.must("produce", "t", stdin=("x" * 1000 + "\n") * 5000)
-            cluster.must("topic", "reassign", "t", "--to", 1, "--throttle", 1024)
+            cluster.must("topic", "reassign", "t", "--to", 1, "--throttle", "1KiB")
             cluster.must("topic", "reassign", "t", "--to", 2)
 
     def test_create_if_not_exists_keeps_the_topic_and_names_differences(self):

@@ -27,7 +27,7 @@ def _read_expected():
 
 def _add_row(session, case, expected):
     pattern, reason = expected.get(case.name, (_PASSES, ""))
-    if not fnmatch.fnmatchcase(case.result, pattern):
+    if not any(fnmatch.fnmatchcase(case.result, each) for each in pattern.split(" or ")):
         session.add(case.name, FAILED,
                     f"expected '{pattern}', got '{case.result}'\n{case.details}", case.seconds)
         return
