@@ -36,7 +36,8 @@ PARTS = {
     "link-simulation": "tools/simulate --link --seeds 200",
     "operator-simulation": "tools/simulate --operator --seeds 500",
     "soak": 'tools/soak --minutes 30 --dir "$OUTPUT"',
-    "soak-canary": 'tools/soak --quick --minutes 2 --plant-bug --faults power_loss --dir "$OUTPUT"; '
+    # Not every power loss shows the bug. The soak ends at the first one that does.
+    "soak-canary": 'tools/soak --quick --minutes 15 --plant-bug --faults power_loss --dir "$OUTPUT"; '
                    'grep "FAILED, lost record" "$OUTPUT/journal.txt"',
     "judges": "tests/compat/run",
     "object-stores": "tests/bucket/run",
