@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "absl/status/statusor.h"
-#include "broker/compaction/latest_offsets.h"
+#include "broker/compaction/key_offset_map.h"
 #include "broker/compaction/segment_reader.h"
 #include "broker/log/derived/aborted_transactions.h"
 #include "broker/log/derived/producer_state.h"
@@ -23,12 +23,12 @@ class CompactionFilter {
   struct Options {
     // The first offset that has never been compacted.
     Offset dirty_start;
-    // See CompactionPlan::tombstones_end.
+    // Compaction removes the tombstones below this offset.
     Offset tombstones_end;
     Offset high_watermark;
     // The memory for keys, in bytes.
     size_t key_bytes = 0;
-    // The aborted transactions among the batches. All others must have committed.
+    // The aborted transactions among the batches. All other transactions there must have committed.
     log::AbortedTransactions aborted = {};
   };
 
@@ -40,9 +40,9 @@ class CompactionFilter {
   absl::StatusOr<bool> AddKeys(const StoredBatch& batch);
   // The filter knows the keys of all dirty records below this offset.
   Offset keys_end() const { return keys_end_; }
-  // The offset after the last tombstone among these records; nullopt if there is none.
+  // The offset after the last tombstone that AddKeys() has seen; nullopt if there is none.
   std::optional<Offset> new_tombstones_end() const { return new_tombstones_end_; }
-  const LatestOffsets& keys() const { return keys_; }
+  const KeyOffsetMap& keys() const { return keys_; }
 
   // Removes replaced records and expired tombstones from `batch`. Records without a key stay. An
   // empty batch keeps its producer only if replicas need it to detect duplicates (KIP-98). Returns
@@ -57,24 +57,25 @@ class CompactionFilter {
 
  private:
   struct Producer {
-    // The batches from this offset on keep their sequence numbers.
+    // Compaction keeps the sequence numbers of the producer's batches from this offset on, for
+    // duplicate detection.
     Offset needed_from;
     // True if a truncation can remove all batches that the log remembers of this producer. The log
     // then rebuilds the producer's state from its last older batch.
     bool may_be_truncated = false;
-    // The markers from this offset on stay.
+    // Compaction keeps the producer's transaction markers from this offset on.
     Offset markers_from;
   };
 
   bool Keeps(const RecordView& record) const;
   bool NeedsSequences(const BatchHeader& header) const;
-  // Return the changed batch; nullopt if it stays as it is.
+  // FilterMarker() and FilterRecords() return the rewritten batch; nullopt if it needs no change.
   std::optional<Buffer> FilterMarker(const BatchHeader& header) const;
   absl::StatusOr<std::optional<Buffer>> FilterRecords(const StoredBatch& batch);
 
   const Offset tombstones_end_;
   const log::AbortedTransactions aborted_;
-  LatestOffsets keys_;
+  KeyOffsetMap keys_;
   Offset keys_end_;
   uint64_t decoded_bytes_ = 0;
   std::optional<Offset> new_tombstones_end_;

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "broker/log/small_files/compaction_state.h"
+#include "broker/log/checkpoints/compaction_state.h"
 #include "common/base/error/status_macros.h"
 
 namespace conclave::compaction {

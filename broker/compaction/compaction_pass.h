@@ -37,12 +37,14 @@ class CompactionPass {
   CompactionPass(const log::PartitionLog& log, const CompactionPlan& plan, Offset high_watermark,
                  size_t key_bytes);
 
-  // Reads about `max_bytes` of batches, and writes those that stay. Blocks on disk I/O.
+  // Reads about `max_bytes` of batches, and writes the records that compaction keeps. Blocks on
+  // disk I/O.
   void Work(size_t max_bytes);
-  // Continues after Work() or after a change that has succeeded. Returns the errors of the disk,
-  // and a DamageError for damaged batches.
+  // Moves the pass to its next step, and returns a FileChange if the caller must run one. Call it
+  // after Work() or after a successful FileChange. Returns the errors of the disk, and a
+  // DamageError for damaged batches.
   absl::StatusOr<std::optional<log::FileChange>> Advance(log::PartitionLog& log, WallTime now);
-  // True after the last change, or after a reset of the log.
+  // True after the pass has finished its last FileChange, or after a reset of the log.
   bool has_ended() const { return phase_ == Phase::kEnded; }
 
   struct Statistics {
@@ -64,7 +66,8 @@ class CompactionPass {
     kNew,
     kStoreBegin,
     kReadKeys,
-    // Reads one segment up to the first batch that must change. Without one, the segment stays.
+    // Reads one segment up to the first batch that must change. If there is no such batch, the
+    // segment is not rewritten.
     kFindChange,
     kCreate,
     kWrite,

@@ -5,8 +5,8 @@
 #include <optional>
 #include <span>
 
+#include "broker/log/checkpoints/compaction_state.h"
 #include "broker/log/segments/closed_segment.h"
-#include "broker/log/small_files/compaction_state.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
 #include "common/data/config/topic_config.h"
@@ -27,8 +27,9 @@ struct CompactionPlan {
   friend bool operator==(const CompactionPlan&, const CompactionPlan&) = default;
 };
 
-// Returns the next pass; nullopt if none is due (KIP-58, KIP-354, KIP-534). `segments` are the
-// committed, closed segments of the log. Tombstones at `tombstone_limit` and later must stay.
+// Returns the plan for the next compaction pass; nullopt if none is due (KIP-58, KIP-354, KIP-534).
+// `segments` are the committed, closed segments of the log. Tombstones at `tombstone_limit` and
+// later must stay.
 std::optional<CompactionPlan> PlanCompaction(std::span<const log::ClosedSegment> segments,
                                              const log::CompactionState& state,
                                              const CompactionConfig& config, Offset tombstone_limit,

@@ -39,7 +39,8 @@ class SegmentWriter {
   std::unique_ptr<log::Segment> segment_;
   Buffer unwritten_;
   std::vector<BatchHeader> unwritten_headers_;
-  // The empty batch after `unwritten_`, which may still grow.
+  // A batch without records that is to be written after `unwritten_`. Further empty batches may be
+  // merged into it.
   std::optional<BatchHeader> empty_;
 };
 

@@ -8,7 +8,8 @@
 
 namespace conclave::coordinator {
 
-// Every coordinator requests these actions from its driver, which must execute them in order.
+// The I/O actions that a coordinator requests. Its driver, the code that does the I/O, must execute
+// them in order.
 
 // Append these records as one batch with acks=all. Then call Appended() or AppendFailed() before
 // executing the next Append. After AppendFailed(), skip the later Append actions that were already

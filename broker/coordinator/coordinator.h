@@ -30,7 +30,8 @@ class Coordinator {
   virtual void OutcomeUnknown(const absl::Status& why) = 0;
 
   virtual void LeadershipConfirmed(ReadRound round) = 0;
-  // `why` must be a retriable error.
+  // Reports that the replicas have not confirmed that this broker is still the leader. `why` must
+  // be a retriable error.
   virtual void LeadershipNotConfirmed(ReadRound round, const absl::Status& why) = 0;
 
   virtual void Tick(Now now) = 0;

@@ -6,9 +6,8 @@
 namespace conclave::coordinator {
 
 absl::Status StillLoading(const Kind& kind, BrokerId self) {
-  return MakeError(v1::COORDINATOR_LOAD_IN_PROGRESS,
-                   absl::StrCat("broker ", self.value(), " is still loading the ", kind.subject,
-                                "; retry in a moment"));
+  return MakeError(v1::COORDINATOR_LOAD_IN_PROGRESS, "broker ", self.value(),
+                   " is still loading the ", kind.subject, "; retry in a moment");
 }
 
 absl::Status Moved(const Kind& kind, BrokerId self, const v1::NodeHint& hint) {
@@ -27,23 +26,19 @@ absl::Status MovedAfterAppend(const Kind& kind, const v1::NodeHint& hint) {
 }
 
 absl::Status TimedOut(const Kind& kind) {
-  return MakeError(v1::REQUEST_TIMED_OUT,
-                   absl::StrCat("the replicas of ", kind.topic,
-                                " did not answer in time; the change may still happen. Retry"));
+  return MakeError(v1::REQUEST_TIMED_OUT, "the replicas of ", kind.topic,
+                   " did not answer in time; the change may still happen. Retry");
 }
 
 absl::Status TooManyUncommittedBytes() {
-  return MakeError(
-      v1::OVERLOADED,
-      absl::StrCat("more than ", kMaxUncommittedBytes,
-                   " bytes of this coordinator's records wait for their replication; retry later"));
+  return MakeError(v1::OVERLOADED, "more than ", kMaxUncommittedBytes,
+                   " bytes of this coordinator's records wait for their replication; retry later");
 }
 
 absl::Status TooManyRequests(size_t limit) {
-  return MakeError(v1::OVERLOADED,
-                   absl::StrCat(limit,
-                                " requests are waiting at this coordinator, which is the "
-                                "maximum; retry later"));
+  return MakeError(v1::OVERLOADED, limit,
+                   " requests are waiting at this coordinator, which is the "
+                   "maximum; retry later");
 }
 
 }  // namespace conclave::coordinator

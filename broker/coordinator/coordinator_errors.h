@@ -24,8 +24,8 @@ absl::Status MovedAfterAppend(const Kind& kind, const v1::NodeHint& hint);
 absl::Status TimedOut(const Kind& kind);
 absl::Status TooManyRequests(size_t limit);
 
-// A small request can make a coordinator write a whole group again. Above this size of uncommitted
-// records, it therefore refuses requests.
+// A coordinator refuses requests while its uncommitted records exceed this size. Limiting the
+// requests is not enough, because a small request can rewrite all records of a group.
 inline constexpr size_t kMaxUncommittedBytes = size_t{16} << 20;
 absl::Status TooManyUncommittedBytes();
 

@@ -16,11 +16,11 @@
 #include "broker/coordinator/actions.h"
 #include "broker/coordinator/coordinator.h"
 #include "broker/coordinator/coordinator_errors.h"
-#include "broker/coordinator/pending_batches.h"
-#include "broker/coordinator/read_rounds.h"
+#include "broker/coordinator/linearizable_read_queue.h"
+#include "broker/coordinator/pending_request_tracker.h"
 #include "broker/coordinator/record_batches.h"
 #include "broker/coordinator/types.h"
-#include "broker/coordinator/waiting_requests.h"
+#include "broker/coordinator/uncommitted_batches.h"
 #include "common/base/types/ids.h"
 
 namespace conclave::coordinator {
@@ -51,8 +51,8 @@ class CoordinatorRuntime : public Coordinator {
   using Reply = typename Types::Reply;
   using Action = typename Types::Action;
 
-  // Passes in the state after all records below `epoch_start`. Earlier coordinators wrote
-  // them. The coordinator starts to serve when the high watermark has reached that offset.
+  // Sets the initial state, replayed from the records that earlier coordinators wrote below
+  // `epoch_start`. The coordinator starts to serve when the high watermark has reached that offset.
   void Load(Image image, Offset epoch_start, Now now) {
     CHECK(state_ != State::kResigned && !epoch_start_);
     state_ = State::kLoading;
@@ -126,7 +126,8 @@ class CoordinatorRuntime : public Coordinator {
   }
 
   // Returns the next actions to execute, in order. Call this until it returns none. It answers only
-  // one read at a time, so that the driver can count each response before the next is built.
+  // one read at a time, so that the driver can account for the memory of each response before the
+  // next is built.
   std::vector<Action> TakeActions() {
     while (actions_.empty() && !confirmed_.empty()) {
       OnRead(confirmed_.front());
@@ -156,23 +157,26 @@ class CoordinatorRuntime : public Coordinator {
 
   // The coordinator starts to serve.
   virtual void OnActivated(Now now) = 0;
-  // The records on which `deferred` is based are committed, or they have been given up.
+  // Execute() runs an action, such as a reply, after the records that it waited for are committed.
+  // Fail() is called instead if the coordinator stops waiting for the commit.
   virtual void Execute(Deferred deferred, Now now) = 0;
   virtual void Fail(Deferred deferred, const absl::Status& why, Now now) = 0;
   // Returns the size of a response that waits for a commit. The limit for uncommitted bytes
   // includes this size.
   virtual size_t BytesOf(const Deferred& /*deferred*/) const { return 0; }
-  // Follows the calls of Execute() for a batch.
+  // Called when a batch is committed, after Execute() has run its deferred actions.
   virtual void OnCommitted(AppendTicket /*ticket*/, Now /*now*/) {}
-  // This append and all later ones have failed, and the speculative image has been rebuilt. The
-  // subclass must pass each element of `undone` to Fail().
+  // Called after the append `ticket` and all later appends have failed, and their changes in memory
+  // have been rolled back. The subclass must pass each element of `undone` to Fail().
   virtual void OnUndone(AppendTicket ticket, std::vector<Deferred> undone, const absl::Status& why,
                         Now now) = 0;
-  // The leadership is confirmed. The subclass may answer from the committed image.
+  // Answers `read` from the committed state. Called after the replicas have confirmed that this
+  // broker is still the leader.
   virtual void OnRead(const Read& read) = 0;
-  // Each tick cancels all earlier calls of ScheduleTick().
+  // Called when the timer fires. The subclass must call ScheduleTick() again for its remaining
+  // deadlines.
   virtual void OnTick(Now now) = 0;
-  // Precedes the errors for all waiting calls.
+  // Called when the coordinator resigns, before it answers the waiting calls with errors.
   virtual void OnResigned(const absl::Status& why) = 0;
 
   // --- Services for the subclass ---
@@ -200,16 +204,17 @@ class CoordinatorRuntime : public Coordinator {
     const MonotonicTime deadline = now.mono + options_.request_timeout;
     if (requests_.Release(request, deadline)) ScheduleTick(deadline);
   }
-  // Answer a registered call now, unless it has been answered.
+  // Answer() and Refuse() reply to a registered call. They do nothing if it already has a reply.
   void Answer(Reply reply) {
     if (requests_.Remove(reply.request)) AddAction(std::move(reply));
   }
   void Refuse(RequestId request, const absl::Status& why) { Answer({request, why, {}}); }
 
-  // Apply new records to this image, and then pass them to Commit().
+  // Returns the state that includes uncommitted records. Apply new records to it, and then pass
+  // them to Commit().
   Image& mutable_speculative() { return batches_.mutable_speculative(); }
-  // Appends the records as one batch if they fit (SplitIntoBatches), and returns the last ticket;
-  // nullopt if there are none. Executes `then` when all records so far are committed.
+  // Appends `records` to the log, as one batch if they fit. Returns the id of the last append;
+  // nullopt if `records` is empty. The actions in `then` run when all records so far are committed.
   std::optional<AppendTicket> Commit(std::vector<Record> records, std::vector<Deferred> then,
                                      Now now) {
     std::optional<AppendTicket> ticket;
@@ -226,13 +231,14 @@ class CoordinatorRuntime : public Coordinator {
     batches_.Defer(std::move(deferred), bytes);
   }
 
-  // Passes the read to OnRead() after a leadership check. Its call must be registered.
+  // Passes the read to OnRead() after the replicas have confirmed that this broker is still the
+  // leader. AcceptRequest() must have accepted the read's request.
   void StartRead(Read read) {
     rounds_.Add(std::move(read));
     StartRound();
   }
 
-  // Requests a tick at this time or earlier.
+  // Requests a call of OnTick() at this time or earlier.
   void ScheduleTick(MonotonicTime at) { next_deadline_ = std::min(next_deadline_, at); }
   void AddAction(Action action) { actions_.push_back(std::move(action)); }
 
@@ -255,9 +261,9 @@ class CoordinatorRuntime : public Coordinator {
   v1::NodeHint hint_;
   std::optional<Offset> epoch_start_;
   Offset high_watermark_;
-  PendingBatches<Image, Deferred> batches_;
-  WaitingRequests requests_;
-  ReadRounds<Read> rounds_;
+  UncommittedBatches<Image, Deferred> batches_;
+  PendingRequestTracker requests_;
+  LinearizableReadQueue<Read> rounds_;
   std::deque<Read> confirmed_;
   MonotonicTime next_deadline_ = MonotonicTime::Never();
   std::vector<Action> actions_;

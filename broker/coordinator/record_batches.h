@@ -8,12 +8,13 @@
 
 namespace conclave::coordinator {
 
-// No batch may be larger than those of producers, because all readers of a log rely on that.
+// A coordinator's batches must stay within the size limit for produced batches, because all readers
+// of a log assume that limit.
 inline constexpr size_t kMaxCoordinatorBatchBytes = size_t{31} << 20;
 
-// Divides the records of one operation into batches, in their order. Only a change of very many
-// offsets needs more than one, and each offset is valid without the others. The last batch is the
-// fullest, because the records of the members come last and belong together.
+// Divides the records of one operation into batches, in their order. Only an operation with very
+// many offsets needs several batches, and offsets need not be written atomically. Batches are
+// filled from the end, so that the member records, which come last, stay in one batch.
 std::vector<std::vector<Record>> SplitIntoBatches(std::vector<Record> records,
                                                   size_t max_bytes = kMaxCoordinatorBatchBytes);
 

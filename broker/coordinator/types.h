@@ -16,7 +16,8 @@ using RequestId = StrongInt<struct RequestIdTag, uint64_t>;
 // Identifies an append to the log. The numbers start at 1 and increase by one.
 using AppendTicket = StrongInt<struct AppendTicketTag, uint64_t>;
 
-// Identifies a leadership check. The numbers start at 1 and increase by one.
+// Identifies one round in which the replicas confirm that this broker is still the leader. The
+// numbers start at 1 and increase by one.
 using ReadRound = StrongInt<struct ReadRoundTag, uint64_t>;
 
 // The current time, which the driver passes to every method that depends on it.

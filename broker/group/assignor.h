@@ -37,7 +37,7 @@ using PartitionSet = std::set<PartitionId>;
 
 struct Subscriber {
   std::set<TopicId> topics;
-  // The previous target of the member.
+  // The previous target assignment of the member.
   PartitionSet before;
 };
 
@@ -50,8 +50,8 @@ struct AssignmentProblem {
 
 using Assignment = std::map<std::string, PartitionSet>;
 
-// Returns a target for every member. Each partition of each subscribed topic goes to exactly one of
-// its subscribers.
+// Returns a target assignment for every member. Each partition of each subscribed topic goes to
+// exactly one of its subscribers.
 Assignment Assign(Assignor assignor, const AssignmentProblem& problem);
 
 }  // namespace conclave::group

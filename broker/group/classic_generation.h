@@ -29,8 +29,8 @@ struct ClassicMember {
   // The preferred protocol comes first.
   std::vector<MemberProtocol> protocols;
   std::string assignment;
-  // Set from the conversion of a group of type `consumer` until the next generation. The member
-  // sends this number instead of the generation of the group.
+  // The generation that this member sends instead of the group's generation. It is set when a
+  // `consumer` group is converted to a classic group, and lasts until the next generation.
   std::optional<int32_t> own_generation = std::nullopt;
 
   // Returns nullptr if the member does not support this protocol.

@@ -14,7 +14,7 @@
 namespace conclave::group {
 
 // The members of classic groups, as GroupCoordinator sees them. The log contains only their last
-// generation, so the coordinator must ask for the present members. ClassicCoordinator implements
+// generation, so the coordinator must ask for the current members. ClassicCoordinator implements
 // this interface.
 class ClassicMembership {
  public:
@@ -25,7 +25,8 @@ class ClassicMembership {
   // The coordinator has loaded its groups and starts to serve.
   virtual void Activate(Now now) = 0;
   virtual void Committed(AppendTicket ticket, Now now) = 0;
-  // This append and all later ones have failed, and the speculative image has been rebuilt.
+  // Called after the append `ticket` and all later appends have failed, and their changes in memory
+  // have been rolled back.
   virtual void AppendFailed(AppendTicket ticket, const absl::Status& why, Now now) = 0;
   virtual void Tick(Now now) = 0;
   // These topics were created or deleted, or have more partitions.
@@ -43,7 +44,7 @@ class ClassicMembership {
   // Converts a group of type `consumer` to a classic group if it has only classic members.
   virtual void MaybeConvertToClassic(const std::string& group, Now now) = 0;
 
-  // --- Questions. Those about a group need MemberCount() > 0. ---
+  // --- Queries. A query about one group requires MemberCount() > 0. ---
 
   virtual size_t MemberCount(const std::string& group) const = 0;
   virtual std::vector<std::string> GroupsWithMembers() const = 0;
@@ -51,7 +52,7 @@ class ClassicMembership {
   virtual absl::Status AdmitCommit(const v1::CommitOffsetsRequest& commit, Now now) = 0;
   // Returns the topics that the members read; nullopt if the coordinator cannot know them.
   virtual std::optional<std::set<std::string>> SubscribedTopics(const std::string& group) const = 0;
-  // Set the state, the protocols and the members.
+  // Describe() and List() write the group's state, protocols and members to `out`.
   virtual void Describe(const std::string& group, v1::GroupDescription& out) const = 0;
   virtual void List(const std::string& group, v1::GroupListing& out) const = 0;
 };

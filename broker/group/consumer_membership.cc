@@ -12,7 +12,7 @@
 #include "broker/group/names.h"
 #include "broker/group/partition_protos.h"
 #include "broker/group/rebalance.h"
-#include "broker/group/shares/share_checks.h"
+#include "broker/group/share/share_checks.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/types/time.h"
@@ -91,12 +91,11 @@ absl::Status ConsumerMembership::Join(StreamId stream, const v1::MemberMessage& 
   const Group* found = runtime_.speculative().Find(group);
   if (before == nullptr && found != nullptr &&
       found->members.size() >= runtime_.config().max_members_per_group) {
-    return MakeError(v1::GROUP_MAX_SIZE_REACHED,
-                     absl::StrCat("group ", group, " has ", found->members.size(),
-                                  " members, which is the maximum"));
+    return MakeError(v1::GROUP_MAX_SIZE_REACHED, "group ", group, " has ", found->members.size(),
+                     " members, which is the maximum");
   }
 
-  RecordWriter writer = runtime_.NewWriter(now);
+  GroupRecordWriter writer = runtime_.NewWriter(now);
   const Member inherited = before == nullptr ? Member() : *before;
   if (found != nullptr && found->type() == GroupType::kClassic)
     writer.Put(GenerationTombstone(group));
@@ -137,11 +136,10 @@ absl::Status ConsumerMembership::Resume(StreamId stream, const v1::MemberMessage
   if (GroupEpoch(message.member_epoch()) < member->epoch && !message.has_owned() &&
       stream < kFirstPollStream) {
     return MakeError(
-        v1::FENCED_MEMBER_EPOCH,
-        absl::StrCat(
-            "member ", name.second, " of group ", name.first, " reconnects with epoch ",
-            message.member_epoch(), ", but its current epoch is ", member->epoch.value(),
-            ", and it does not report its owned partitions. Report them, or rejoin with epoch 0"));
+        v1::FENCED_MEMBER_EPOCH, "member ", name.second, " of group ", name.first,
+        " reconnects with epoch ", message.member_epoch(), ", but its current epoch is ",
+        member->epoch.value(),
+        ", and it does not report its owned partitions. Report them, or rejoin with epoch 0");
   }
   if (message.has_subscription()) {
     const auto description = Describe(message, &*member->description);
@@ -172,22 +170,19 @@ absl::Status ConsumerMembership::CheckEpoch(const MemberName& name,
   const Member& member = *runtime_.speculative().FindMember(name.first, name.second);
   const GroupEpoch epoch(message.member_epoch());
   if (epoch > member.epoch) {
-    return MakeError(
-        v1::FENCED_MEMBER_EPOCH,
-        absl::StrCat("member ", name.second, " of group ", name.first, " has epoch ",
-                     member.epoch.value(), ", but the message has epoch ", epoch.value(),
-                     ", which the member never received. Rejoin with epoch 0"));
+    return MakeError(v1::FENCED_MEMBER_EPOCH, "member ", name.second, " of group ", name.first,
+                     " has epoch ", member.epoch.value(), ", but the message has epoch ",
+                     epoch.value(), ", which the member never received. Rejoin with epoch 0");
   }
   if (!message.has_owned()) return absl::OkStatus();
   for (const PartitionId& partition : PartitionsFromProto(runtime_.topics(), message.owned())) {
     const auto held = member.held.find(partition);
     if (held != member.held.end() && held->second.since <= epoch) continue;
-    return MakeError(v1::FENCED_MEMBER_EPOCH,
-                     absl::StrCat("member ", name.second, " of group ", name.first,
-                                  " reports that it owns partition ", ToString(partition),
-                                  " with epoch ", epoch.value(),
-                                  ", but it had not received the partition by then. Revoke all "
-                                  "partitions and rejoin with epoch 0"));
+    return MakeError(v1::FENCED_MEMBER_EPOCH, "member ", name.second, " of group ", name.first,
+                     " reports that it owns partition ", ToString(partition), " with epoch ",
+                     epoch.value(),
+                     ", but it had not received the partition by then. Revoke all "
+                     "partitions and rejoin with epoch 0");
   }
   return absl::OkStatus();
 }
@@ -203,10 +198,10 @@ absl::Status ConsumerMembership::ApplyMessage(const MemberName& name,
     ASSIGN_OR_RETURN(auto description, Describe(message, &before));
     after = std::move(description);
   }
-  MemberSessions::Reports& reports = sessions_.Renew(name, now.mono + after.session_timeout);
+  MemberSessionManager::Reports& reports = sessions_.Renew(name, now.mono + after.session_timeout);
   if (message.has_owned()) reports.owned = PartitionsFromProto(runtime_.topics(), message.owned());
 
-  RecordWriter writer = runtime_.NewWriter(now);
+  GroupRecordWriter writer = runtime_.NewWriter(now);
   const bool changes_targets = after.topics != before.topics ||
                                after.topic_pattern != before.topic_pattern ||
                                after.assignor != before.assignor;
@@ -246,10 +241,9 @@ absl::StatusOr<MemberDescription> ConsumerMembership::Describe(
   }
   const auto assignor = ParseAssignor(asked.assignor());
   if (!assignor) {
-    return MakeError(
-        v1::UNSUPPORTED_ASSIGNOR,
-        absl::StrCat("unknown assignor ", absl::CHexEscape(asked.assignor().substr(0, 64)),
-                     "; use uniform, range or sticky"));
+    return MakeError(v1::UNSUPPORTED_ASSIGNOR, "unknown assignor ",
+                     absl::CHexEscape(asked.assignor().substr(0, 64)),
+                     "; use uniform, range or sticky");
   }
   ASSIGN_OR_RETURN(const auto rebalance,
                    Timeout("rebalance timeout", asked.rebalance_timeout_ms(),
@@ -283,9 +277,9 @@ absl::StatusOr<std::string> ConsumerMembership::IdToReplace(const std::string& g
   const std::string* other = found == nullptr ? nullptr : found->FindInstance(instance);
   if (other == nullptr || *other == member) return std::string();
   if (!sessions_.StreamOf({group, *other})) return *other;
-  return MakeError(v1::UNRELEASED_INSTANCE_ID,
-                   absl::StrCat("instance ", instance, " of group ", group, " is in use by member ",
-                                *other, ". Stop that member first, or use another instance id"));
+  return MakeError(v1::UNRELEASED_INSTANCE_ID, "instance ", instance, " of group ", group,
+                   " is in use by member ", *other,
+                   ". Stop that member first, or use another instance id");
 }
 
 void ConsumerMembership::Leave(StreamId stream, const MemberName& name, bool will_be_back,
@@ -304,7 +298,7 @@ void ConsumerMembership::Leave(StreamId stream, const MemberName& name, bool wil
 void ConsumerMembership::RemoveMembers(const std::string& group,
                                        const std::map<std::string, std::string>& reasons, Now now,
                                        bool stores_new_offsets) {
-  RecordWriter writer = runtime_.NewWriter(now);
+  GroupRecordWriter writer = runtime_.NewWriter(now);
   if (stores_new_offsets) StartNewPartitionsAtZero(writer, group, runtime_.topics());
   std::vector<Deferred> then;
   std::string all;

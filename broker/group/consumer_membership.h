@@ -8,8 +8,8 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/group/group_runtime.h"
-#include "broker/group/member_sessions.h"
-#include "broker/group/present_members.h"
+#include "broker/group/member_lookup.h"
+#include "broker/group/member_session_manager.h"
 #include "broker/group/runtime_types.h"
 #include "conclave/v1/group.pb.h"
 
@@ -20,13 +20,15 @@ namespace conclave::group {
 // outlive the object.
 class ConsumerMembership {
  public:
-  ConsumerMembership(GroupRuntime& runtime, const PresentMembers& members, MemberSessions& sessions)
+  ConsumerMembership(GroupRuntime& runtime, const MemberLookup& members,
+                     MemberSessionManager& sessions)
       : runtime_(runtime), members_(members), sessions_(sessions) {}
 
-  // Ends the stream with an error if the message is not acceptable. The coordinator must be
-  // serving.
+  // Applies a message from a member. Ends the stream with an error if the message is not
+  // acceptable. The coordinator must be serving.
   void HandleMessage(StreamId stream, const v1::MemberMessage& message, Now now);
-  // See GroupRuntime::RemoveMembers().
+  // Removes members from a group. `reasons` maps each member id to the reason, which is empty if
+  // the member has left by itself.
   void RemoveMembers(const std::string& group, const std::map<std::string, std::string>& reasons,
                      Now now, bool stores_new_offsets = true);
 
@@ -46,8 +48,8 @@ class ConsumerMembership {
   void Leave(StreamId stream, const MemberName& name, bool will_be_back, Now now);
 
   GroupRuntime& runtime_;
-  const PresentMembers& members_;
-  MemberSessions& sessions_;
+  const MemberLookup& members_;
+  MemberSessionManager& sessions_;
 };
 
 }  // namespace conclave::group

@@ -15,7 +15,7 @@ namespace conclave::group {
 
 struct CoordinatorConfig {
   BrokerId self = kNoBroker;
-  // Returns the present feature level of the cluster.
+  // Returns the current feature level of the cluster.
   std::function<FeatureLevel()> feature_level = [] { return kTestLevel; };
   Duration heartbeat_interval = Duration::Seconds(1);
   // Default and limits for the timeouts that members may request.
@@ -38,18 +38,19 @@ struct CoordinatorConfig {
   size_t max_items_per_request = 10'000;
   size_t max_waiting_requests = 10'000;
 
-  // The session timeout of polling members, which cannot choose one (Kafka:
+  // The session timeout of Kafka's KIP-848 consumers, which cannot choose their own (Kafka:
   // group.consumer.session.timeout.ms).
   Duration polling_session_timeout = Duration::Seconds(45);
   // Returns the session timeout from the group's own settings (consumer.session.timeout.ms), if it
   // has one. The function may be empty.
   std::function<std::optional<Duration>(const std::string&)> session_timeout_of_group = nullptr;
-  // The heartbeat interval of polling members (Kafka: group.consumer.heartbeat.interval.ms).
-  // librdkafka also uses it as the timeout of a heartbeat, so it must be long enough for a login.
+  // The heartbeat interval of Kafka's KIP-848 consumers (Kafka:
+  // group.consumer.heartbeat.interval.ms). librdkafka also uses it as the timeout of a heartbeat,
+  // so it must be long enough for a login.
   Duration polling_interval = Duration::Seconds(1);
 
   // An empty classic group starts its next generation when no new member has joined for this time
-  // (Kafka: group.initial.rebalance.delay.ms). This only saves rebalances.
+  // (Kafka: group.initial.rebalance.delay.ms). The delay only reduces the number of rebalances.
   Duration initial_rebalance_delay = Duration::Milliseconds(500);
   // The limit for the metadata of all members of a classic group, and also for their assignments.
   // Both are in one record, which must fit into the largest possible batch of 32 MiB.

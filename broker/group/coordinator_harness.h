@@ -13,8 +13,8 @@
 #include <utility>
 #include <vector>
 
+#include "broker/group/consumer_heartbeat_adapter.h"
 #include "broker/group/group_coordinator.h"
-#include "broker/group/heartbeat_adapter.h"
 #include "common/base/error/error.h"
 #include "common/data/metadata/partition.h"
 #include "common/data/metadata/restored_end.h"
@@ -36,7 +36,8 @@ class CoordinatorHarness {
   bool hold_commits = false;
   // If this is set, appends fail with this error.
   absl::Status fail_appends;
-  // If this is set, leadership checks are answered only when the test calls Confirm().
+  // If this is set, the coordinator's requests to confirm its leadership are answered only when the
+  // test calls Confirm().
   bool hold_rounds = false;
 
   struct Batch {
@@ -71,13 +72,14 @@ class CoordinatorHarness {
   // serves only after Commit().
   void StartCoordinator() {
     coordinator = std::make_unique<GroupCoordinator>(config_, Random(++seed_));
-    adapter = std::make_unique<HeartbeatAdapter>(*coordinator);
-    coordinator->SetIsTopicDeleted([this](TopicId id) {
+    adapter = std::make_unique<ConsumerHeartbeatAdapter>(*coordinator);
+    coordinator->part<TopicView>().SetIsDeleted([this](TopicId id) {
       return replaced_.contains(id) && std::ranges::count(deleted_, id) == 0;
     });
-    coordinator->SetRestoredEnds([this](const PartitionId&) { return restored_end; });
+    coordinator->part<TopicView>().SetRestoredEnds(
+        [this](const PartitionId&) { return restored_end; });
     if (before_load) before_load();
-    std::vector<GroupCoordinator::TopicChange> topics;
+    std::vector<TopicChange> topics;
     for (const auto& [name, topic] : topics_) topics.push_back({name, topic});
     coordinator->TopicsChanged(topics, deleted_, now);
     GroupImage groups;
@@ -91,12 +93,12 @@ class CoordinatorHarness {
 
   // --- Topics ---
 
-  // If this is set, all partitions have been restored with this end.
+  // If this is set, all partitions appear as restored from a bucket, up to this end offset.
   std::optional<RestoredEnd> restored_end;
 
   TopicId SetTopic(const std::string& name, int32_t partitions, uint64_t incarnation = 1) {
     const TopicId id = TopicId::FromRandom(incarnation, std::hash<std::string>()(name));
-    // The topic that had the name counts as deleted, but not as purged.
+    // An earlier topic with this name counts as deleted, but not as purged.
     if (topics_.contains(name)) replaced_.insert(topics_[name].id);
     replaced_.erase(id);
     topics_[name] = {id, partitions};
@@ -156,7 +158,7 @@ class CoordinatorHarness {
     out.set_leader_epoch(4);
     out.set_metadata(note);
     const RequestId request = NewRequest();
-    coordinator->CommitOffsets(request, commit, now);
+    coordinator->part<OffsetCommitHandler>().CommitOffsets(request, commit, now);
     Run();
     return request;
   }
@@ -242,8 +244,8 @@ class CoordinatorHarness {
   }
 
   std::unique_ptr<GroupCoordinator> coordinator;
-  std::unique_ptr<HeartbeatAdapter> adapter;
-  // Is called for each later coordinator before it loads the log.
+  std::unique_ptr<ConsumerHeartbeatAdapter> adapter;
+  // StartCoordinator() calls this before the new coordinator loads the log.
   std::function<void()> before_load;
   std::vector<std::string> notes;
 

@@ -4,10 +4,10 @@
 
 #include "broker/group/consumer_membership.h"
 #include "broker/group/coordinator_harness.h"
-#include "broker/group/group_reader.h"
+#include "broker/group/group_query_handler.h"
 #include "broker/group/group_runtime.h"
-#include "broker/group/member_sessions.h"
-#include "broker/group/present_members.h"
+#include "broker/group/member_lookup.h"
+#include "broker/group/member_session_manager.h"
 #include "conclave/v1/group.pb.h"
 
 namespace conclave::group {
@@ -29,8 +29,8 @@ class CoordinatorPartsTest : public testing::Test {
   const StreamId stream_{1};
   CoordinatorHarness harness_;
   GroupRuntime& runtime_ = *harness_.coordinator;
-  PresentMembers members_{runtime_};
-  MemberSessions sessions_{runtime_};
+  MemberLookup members_{runtime_};
+  MemberSessionManager sessions_{runtime_};
 };
 
 TEST_F(CoordinatorPartsTest, PresentMembersIncludeAnUncommittedJoin) {
@@ -40,7 +40,7 @@ TEST_F(CoordinatorPartsTest, PresentMembersIncludeAnUncommittedJoin) {
 }
 
 TEST_F(CoordinatorPartsTest, TheReaderSeesOnlyCommittedGroups) {
-  const GroupReader reader(runtime_, members_, sessions_);
+  const GroupQueryHandler reader(runtime_, members_, sessions_);
   EXPECT_EQ(reader.ListGroups({}, nullptr).groups_size(), 0);
   harness_.Run();
   EXPECT_EQ(reader.ListGroups({}, nullptr).groups_size(), 1);

@@ -8,16 +8,16 @@
 #include "absl/status/status.h"
 #include "broker/group/actions.h"
 #include "broker/group/copy_rules.h"
+#include "broker/group/group_record_writer.h"
 #include "broker/group/image.h"
 #include "broker/group/names.h"
 #include "broker/group/partition_protos.h"
-#include "broker/group/record_writer.h"
 #include "broker/group/records.h"
-#include "broker/group/rewound_offsets.h"
 #include "broker/group/runtime_types.h"
-#include "broker/group/shares/copied_progress.h"
-#include "broker/group/shares/share_checks.h"
+#include "broker/group/share/copied_progress.h"
+#include "broker/group/share/share_checks.h"
 #include "broker/group/topic_view.h"
+#include "broker/group/truncations.h"
 #include "broker/group/types.h"
 #include "common/base/error/error.h"
 #include "common/base/types/ids.h"
@@ -45,7 +45,7 @@ std::optional<StoredOffset> CopiedOffsetFor(const GroupRuntime& runtime,
   StoredOffset next{Offset(asked.offset()), LeaderEpochOf(asked), asked.metadata(), topic->name,
                     now};
   if (next.metadata.size() > runtime.config().max_offset_metadata_bytes) next.metadata.clear();
-  next.restore_epoch = EpochOfLastTruncation(runtime.topics(), id);
+  next.truncation_epoch = EpochOfLastTruncation(runtime.topics(), id);
   const StoredOffset* stored = FindStoredOffset(runtime, copy.group(), id);
   if (stored == nullptr) return next;
   const bool may_lower = asked.has_previous() && Offset(asked.previous()) == stored->offset;
@@ -69,7 +69,7 @@ bool HasOwnOffsets(const GroupRuntime& runtime, const v1::CopyOffsetsRequest& co
 
 }  // namespace
 
-void StoreCopiedOffsets(GroupRuntime& runtime, const PresentMembers& members, RequestId request,
+void StoreCopiedOffsets(GroupRuntime& runtime, const MemberLookup& members, RequestId request,
                         const v1::CopyOffsetsRequest& copy, Now now) {
   if (copy.is_share_group() ||
       (copy.offsets().empty() && runtime.speculative().FindShareGroup(copy.group()) != nullptr))
@@ -81,7 +81,7 @@ void StoreCopiedOffsets(GroupRuntime& runtime, const PresentMembers& members, Re
   v1::CopyOffsetsResponse response;
   response.set_has_members(members.Count(copy.group()) > 0);
   response.set_has_other_topics(HasOwnOffsets(runtime, copy));
-  RecordWriter writer = runtime.NewWriter(now);
+  GroupRecordWriter writer = runtime.NewWriter(now);
   for (const v1::CopyOffsetsRequest::Offset& asked : copy.offsets()) {
     const PartitionId id = PartitionIdIn(asked);
     const auto next = CopiedOffsetFor(runtime, copy, asked, now.wall);

@@ -16,7 +16,7 @@ namespace {
 class CopiedOffsetsTest : public testing::Test {
  protected:
   CopiedOffsetsTest() {
-    harness_.before_load = [this] { harness_.coordinator->SetLinks(links_); };
+    harness_.before_load = [this] { harness_.coordinator->part<TopicView>().SetLinks(links_); };
     harness_.FailOver();
     Link(1);
   }

@@ -10,7 +10,8 @@
 #include "common/data/metadata/partition.h"
 #include "conclave/v1/group.pb.h"
 
-// These rules for the offsets from a link apply to consumer groups and to share groups.
+// These functions decide which group offsets a link may copy from its source, for consumer groups
+// and share groups.
 namespace conclave::group {
 
 // Returns true if `asked` has a valid offset in a partition that the link still copies.
@@ -23,7 +24,8 @@ inline bool MayCopyOffset(const TopicView& topics, uint64_t link,
          link != 0 && topics.links().CopyingLinkOf(id) == link;
 }
 
-// Returns true if the link may not replace a stored offset. That includes promoted topics.
+// Returns true if the link may not replace a stored offset: a client of this cluster has committed
+// it during the mirroring, or the link does not mirror the topic (for example, after a promotion).
 inline bool IsOwnOffset(const TopicView& topics, uint64_t link, TopicId topic,
                         uint64_t moved_from_link) {
   return moved_from_link == link ||

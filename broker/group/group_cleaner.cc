@@ -11,9 +11,9 @@
 #include "broker/group/partition_protos.h"
 #include "broker/group/pending_offsets.h"
 #include "broker/group/records.h"
-#include "broker/group/shares/progress_writes.h"
-#include "broker/group/shares/share_checks.h"
-#include "broker/group/shares/share_records.h"
+#include "broker/group/share/progress_writes.h"
+#include "broker/group/share/share_checks.h"
+#include "broker/group/share/share_records.h"
 #include "broker/group/topic_view.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
@@ -72,10 +72,9 @@ void ListRefused(const v1::GroupTopicPartitions& asked, const TopicView& topics,
     refused.set_topic_id(asked.topic_id());
     refused.set_partition(partition);
     *refused.mutable_error() = ErrorFromStatus(
-        exists ? MakeError(v1::GROUP_SUBSCRIBED_TO_TOPIC,
-                           absl::StrCat("members of the group read topic ", name))
-               : MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION,
-                           absl::StrCat("there is no partition ", name, "-", partition)));
+        exists ? MakeError(v1::GROUP_SUBSCRIBED_TO_TOPIC, "members of the group read topic ", name)
+               : MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION, "there is no partition ", name, "-",
+                           partition));
   }
 }
 
@@ -85,9 +84,8 @@ void GroupCleaner::DeleteGroup(RequestId request, const v1::DeleteGroupRequest& 
   if (!runtime_.AcceptRequest(request, now)) return;
   if (const size_t members = members_.Count(asked.group()); members > 0) {
     return runtime_.Refuse(
-        request,
-        MakeError(v1::NON_EMPTY_GROUP, absl::StrCat("group ", asked.group(), " has members (",
-                                                    members, "); stop them before you delete it")));
+        request, MakeError(v1::NON_EMPTY_GROUP, "group ", asked.group(), " has members (", members,
+                           "); stop them before you delete it"));
   }
   const Group* group = runtime_.speculative().Find(asked.group());
   if (group == nullptr) return runtime_.Refuse(request, UnknownGroup(asked.group()));
@@ -100,7 +98,7 @@ void GroupCleaner::DeleteGroup(RequestId request, const v1::DeleteGroupRequest& 
 }
 
 size_t GroupCleaner::RemoveGroup(const std::string& group, std::vector<Deferred> then, Now now) {
-  RecordWriter writer = runtime_.NewWriter(now);
+  GroupRecordWriter writer = runtime_.NewWriter(now);
   std::vector<PartitionId> partitions;
   for (const auto& [id, offset] : runtime_.speculative().Find(group)->offsets)
     partitions.push_back(id);
@@ -129,7 +127,7 @@ void GroupCleaner::DeleteOffsets(RequestId request, const v1::DeleteOffsetsReque
     *response.add_offsets() =
         OffsetToProto(runtime_.topics(), partition, &group->offsets.at(partition));
   }
-  RecordWriter writer = runtime_.NewWriter(now);
+  GroupRecordWriter writer = runtime_.NewWriter(now);
   for (const PartitionId& partition : *partitions) {
     writer.Put(OffsetTombstone(asked.group(), partition));
   }
@@ -146,16 +144,14 @@ absl::StatusOr<PartitionSet> GroupCleaner::OffsetsToDelete(
   const auto is_unnamed = [](const auto& t) { return t.topic().empty() && t.topic_id().empty(); };
   if (asked.topics().empty() || std::ranges::any_of(asked.topics(), is_unnamed) ||
       static_cast<size_t>(asked.topics_size()) > runtime_.config().max_items_per_request) {
-    return MakeError(v1::INVALID_REQUEST,
-                     absl::StrCat("name 1 to ", runtime_.config().max_items_per_request,
-                                  " topics whose offsets are to be deleted"));
+    return MakeError(v1::INVALID_REQUEST, "name 1 to ", runtime_.config().max_items_per_request,
+                     " topics whose offsets are to be deleted");
   }
   const std::optional<std::set<TopicId>> used = members_.TopicsInUse(asked.group());
   if (!used) {
-    return MakeError(v1::NON_EMPTY_GROUP,
-                     absl::StrCat("group ", asked.group(),
-                                  " has members whose topics the coordinator does not know; no "
-                                  "offset was deleted. Stop these members first"));
+    return MakeError(v1::NON_EMPTY_GROUP, "group ", asked.group(),
+                     " has members whose topics the coordinator does not know; no "
+                     "offset was deleted. Stop these members first");
   }
   const Group* group = runtime_.speculative().Find(asked.group());
   PartitionSet selected;
@@ -166,11 +162,10 @@ absl::StatusOr<PartitionSet> GroupCleaner::OffsetsToDelete(
       if (!Selects(topic, partition, offset, runtime_.topics())) continue;
       if (used->contains(partition.topic)) {
         if (asked.allow_partial()) continue;
-        return MakeError(
-            v1::NON_EMPTY_GROUP,
-            absl::StrCat("members of group ", asked.group(), " read topic ", offset.topic,
+        return MakeError(v1::NON_EMPTY_GROUP, "members of group ", asked.group(), " read topic ",
+                         offset.topic,
                          "; no offset was deleted. Stop these members, or remove the topic from "
-                         "their subscription"));
+                         "their subscription");
       }
       selected.insert(partition);
     }
@@ -218,7 +213,7 @@ void GroupCleaner::ExpireUnreadOffsets(const std::string& name, Now now) {
       ++expired;
     }
   }
-  RecordWriter writer = runtime_.NewWriter(now);
+  GroupRecordWriter writer = runtime_.NewWriter(now);
   for (GroupRecord& record : records) writer.Put(std::move(record));
   runtime_.Finish(writer, {}, now);
   if (expired == 0) return;

@@ -8,7 +8,7 @@
 #include "absl/status/statusor.h"
 #include "broker/group/assignor.h"
 #include "broker/group/group_runtime.h"
-#include "broker/group/present_members.h"
+#include "broker/group/member_lookup.h"
 #include "broker/group/runtime_types.h"
 #include "common/base/types/time.h"
 #include "conclave/v1/group.pb.h"
@@ -20,10 +20,11 @@ namespace conclave::group {
 // must outlive the object.
 class GroupCleaner {
  public:
-  GroupCleaner(GroupRuntime& runtime, const PresentMembers& members)
+  GroupCleaner(GroupRuntime& runtime, const MemberLookup& members)
       : runtime_(runtime), members_(members) {}
 
-  // Each call gets exactly one Reply, which carries its errors.
+  // These methods delete an empty group, or some offsets of a group. Each call gets exactly one
+  // Reply, which carries its errors.
   void DeleteGroup(RequestId request, const v1::DeleteGroupRequest& asked, Now now);
   void DeleteOffsets(RequestId request, const v1::DeleteOffsetsRequest& asked, Now now);
 
@@ -39,7 +40,7 @@ class GroupCleaner {
   void ExpireUnreadOffsets(const std::string& name, Now now);
 
   GroupRuntime& runtime_;
-  const PresentMembers& members_;
+  const MemberLookup& members_;
   MonotonicTime next_expiry_check_ = MonotonicTime::Never();
 };
 

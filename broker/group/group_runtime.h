@@ -9,15 +9,15 @@
 
 #include "broker/group/actions.h"
 #include "broker/group/coordinator_config.h"
+#include "broker/group/group_record_writer.h"
 #include "broker/group/image.h"
-#include "broker/group/record_writer.h"
 #include "broker/group/runtime_types.h"
 #include "broker/group/topic_view.h"
 #include "broker/group/types.h"
 
 namespace conclave::group {
 
-class MemberSessions;
+class MemberSessionManager;
 
 // The services that GroupCoordinator offers to the classes that implement the rules of groups:
 // the log, the waiting calls and the timer. Not thread-safe.
@@ -32,7 +32,7 @@ class GroupRuntime {
   virtual const GroupImage& speculative() const = 0;
   virtual std::string DrawMemberId() = 0;
   // The sessions of the members of groups of type `consumer`.
-  virtual MemberSessions& sessions() = 0;
+  virtual MemberSessionManager& sessions() = 0;
 
   // Registers a call. Returns false if the coordinator has refused the call and has answered it. A
   // registered call gets an error at its timeout, or when the coordinator resigns.
@@ -44,21 +44,25 @@ class GroupRuntime {
   virtual void Answer(Reply reply) = 0;
   void Refuse(RequestId request, const absl::Status& why) { Answer({request, why, {}}); }
 
-  // Returns a writer for the speculative image. Pass it to Write() or Finish().
-  virtual RecordWriter NewWriter(Now now) = 0;
-  // Appends the records of `writer`, and returns their ticket; nullopt if it has none. Sends the
-  // replies when all records so far are committed. If an append fails, the calls get its error.
-  virtual std::optional<AppendTicket> Write(RecordWriter& writer, std::vector<Reply> replies,
+  // Returns a writer that collects new records and applies them to the uncommitted state. Pass it
+  // to Write() or Finish().
+  virtual GroupRecordWriter NewWriter(Now now) = 0;
+  // Appends the records of `writer`, and returns the id of the append; nullopt if there are no
+  // records. Sends the replies when all records so far are committed. If an append fails, the calls
+  // get its error.
+  virtual std::optional<AppendTicket> Write(GroupRecordWriter& writer, std::vector<Reply> replies,
                                             Now now) = 0;
-  // Works like Write(), but defers any kind of action, and does not restart the timeouts of calls.
-  virtual std::optional<AppendTicket> Finish(RecordWriter& writer, std::vector<Deferred> then,
+  // Appends the records of `writer`, and runs the actions in `then` after the commit. Unlike
+  // Write(), it does not restart the timeouts of calls.
+  virtual std::optional<AppendTicket> Finish(GroupRecordWriter& writer, std::vector<Deferred> then,
                                              Now now) = 0;
   // Removes members of a group of type `consumer` or `share`. `reasons` has the reason for each
   // member id. An empty reason means that the member has left by itself.
   virtual void RemoveMembers(const std::string& group,
                              const std::map<std::string, std::string>& reasons, Now now) = 0;
 
-  // Requests a tick at this time or earlier. Each tick cancels all requests.
+  // Sets the coordinator's timer to fire at `at` or earlier. When it fires, all remaining deadlines
+  // must be scheduled again.
   virtual void ScheduleTick(MonotonicTime at) = 0;
   virtual void AddAction(Action action) = 0;
   void Log(std::string line) { AddAction(LogLine{std::move(line)}); }

@@ -5,7 +5,7 @@
 #include <iterator>
 #include <utility>
 
-#include "broker/group/shares/share_records.h"
+#include "broker/group/share/share_records.h"
 #include "common/base/error/status_macros.h"
 
 namespace conclave::group {
@@ -196,8 +196,8 @@ const ShareGroup* GroupImage::FindShareGroup(const std::string& group) const {
   return found == nullptr || !found->share ? nullptr : &*found->share;
 }
 
-const StoredProgress* GroupImage::FindProgress(const std::string& group,
-                                               const PartitionId& id) const {
+const SharePartitionState* GroupImage::FindProgress(const std::string& group,
+                                                    const PartitionId& id) const {
   const ShareGroup* found = FindShareGroup(group);
   if (found == nullptr) return nullptr;
   const auto it = found->partitions.find(id);

@@ -11,8 +11,8 @@
 #include "broker/group/assignor.h"
 #include "broker/group/classic_generation.h"
 #include "broker/group/records.h"
-#include "broker/group/shares/share_group.h"
-#include "broker/group/shares/stored_progress.h"
+#include "broker/group/share/share_group.h"
+#include "broker/group/share/share_partition_state.h"
 #include "broker/group/types.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
@@ -110,18 +110,18 @@ class GroupImage {
   void RemoveIncomplete();
 
   const std::map<std::string, Group>& groups() const { return groups_; }
-  // Return nullptr if there is no such group, member or progress. The pointers are valid until the
-  // image changes.
+  // These methods look up a group, a member, or a share group's state in a partition; nullptr if it
+  // does not exist. The pointers are valid until the image changes.
   const Group* Find(const std::string& group) const;
   const Member* FindMember(const std::string& group, const std::string& member) const;
   const ShareGroup* FindShareGroup(const std::string& group) const;
-  const StoredProgress* FindProgress(const std::string& group, const PartitionId& id) const;
+  const SharePartitionState* FindProgress(const std::string& group, const PartitionId& id) const;
 
-  // Returns the owner that the log names for a group; it may be empty. Only replayed records have
-  // one, because the driver adds it; see AdmitRecord().
+  // Returns the group's owner: the user who is charged for its memory. The result may be empty,
+  // because only records that were replayed from the log contain the owner.
   std::string OwnerOf(const std::string& group) const;
 
-  // Ignores the owners.
+  // Compares the groups, but not the users who are charged for them (see OwnerOf()).
   friend bool operator==(const GroupImage& a, const GroupImage& b) {
     return a.groups_ == b.groups_;
   }

@@ -4,7 +4,7 @@
 
 namespace conclave::group {
 
-void RemoveKafkaMembers(GroupRuntime& runtime, const PresentMembers& members,
+void RemoveKafkaMembers(GroupRuntime& runtime, const MemberLookup& members,
                         const std::string& group, const std::string& reason, Now now) {
   if (members.AreClassic(group)) return members.classic()->RemoveAllMembers(group, reason, now);
   std::map<std::string, std::string> reasons;

@@ -4,13 +4,13 @@
 #include <string>
 
 #include "broker/group/group_runtime.h"
-#include "broker/group/present_members.h"
+#include "broker/group/member_lookup.h"
 
 namespace conclave::group {
 
 // Removes the members of an existing group that use one of Kafka's protocols. They join again, and
 // fetch the committed offsets. `reason` is for operators.
-void RemoveKafkaMembers(GroupRuntime& runtime, const PresentMembers& members,
+void RemoveKafkaMembers(GroupRuntime& runtime, const MemberLookup& members,
                         const std::string& group, const std::string& reason, Now now);
 
 }  // namespace conclave::group

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <string_view>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/bytes/utf8.h"
 #include "common/base/error/error.h"
 #include "re2/re2.h"
@@ -26,11 +25,10 @@ int CountUnicodeParts(std::string_view text) {
 }
 
 absl::Status PatternTooCostly() {
-  return MakeError(
-      v1::INVALID_REGULAR_EXPRESSION,
-      absl::StrCat("the pattern is too complex. It may have ", NamePattern::kMaxCost,
-                   " bytes, as many instructions of RE2, and ", kMaxUnicodeParts,
-                   " characters or classes beyond ASCII. Simplify it, or list the names"));
+  return MakeError(v1::INVALID_REGULAR_EXPRESSION, "the pattern is too complex. It may have ",
+                   NamePattern::kMaxCost, " bytes, as many instructions of RE2, and ",
+                   kMaxUnicodeParts,
+                   " characters or classes beyond ASCII. Simplify it, or list the names");
 }
 
 }  // namespace
@@ -40,10 +38,8 @@ absl::StatusOr<NamePattern> NamePattern::Parse(const std::string& text) {
     return PatternTooCostly();
   NamePattern pattern(text);
   if (!pattern.compiled_->ok()) {
-    return MakeError(
-        v1::INVALID_REGULAR_EXPRESSION,
-        absl::StrCat("the pattern ", ToValidUtf8(text),
-                     " is not a valid RE2 expression: ", ToValidUtf8(pattern.compiled_->error())));
+    return MakeError(v1::INVALID_REGULAR_EXPRESSION, "the pattern ", ToValidUtf8(text),
+                     " is not a valid RE2 expression: ", ToValidUtf8(pattern.compiled_->error()));
   }
   if (pattern.cost() > kMaxCost) return PatternTooCostly();
   return pattern;

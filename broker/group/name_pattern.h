@@ -17,18 +17,18 @@ namespace conclave::group {
 // in Kafka. Thread-safe.
 class NamePattern {
  public:
-  // The limit for the length of a new pattern, and for the instructions of its program.
+  // The limit for the length of a new pattern, and for the number of its compiled RE2 instructions.
   static constexpr size_t kMaxCost = 5000;
 
   // Returns INVALID_REGULAR_EXPRESSION if the pattern is invalid or would need too much time.
   static absl::StatusOr<NamePattern> Parse(const std::string& text);
-  // Compiles a stored pattern. Does not apply the limit, because earlier versions accepted larger
+  // Compiles a stored pattern. Does not apply kMaxCost, because earlier versions accepted larger
   // patterns. An invalid pattern matches nothing.
   explicit NamePattern(const std::string& text);
 
   bool Matches(const std::string& name) const;
-  // Returns the number of instructions. In the worst case, each of them runs for each byte of a
-  // name.
+  // Returns the number of compiled RE2 instructions. In the worst case, each of them runs for each
+  // byte of a name.
   size_t cost() const;
 
  private:

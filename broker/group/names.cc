@@ -1,6 +1,5 @@
 #include "broker/group/names.h"
 
-#include "absl/strings/str_cat.h"
 #include "common/base/bytes/utf8.h"
 #include "common/base/error/error.h"
 
@@ -9,29 +8,26 @@ namespace conclave::group {
 absl::Status CheckGroupId(const std::string& group) {
   if (!IsValidUtf8(group)) return MakeError(v1::INVALID_GROUP_ID, "a group id must be valid UTF-8");
   if (!group.empty() && group.size() <= kMaxNameBytes) return absl::OkStatus();
-  return MakeError(v1::INVALID_GROUP_ID,
-                   absl::StrCat("a group id has 1 to ", kMaxNameBytes, " bytes, not ", group.size(),
-                                "; choose another name for the group"));
+  return MakeError(v1::INVALID_GROUP_ID, "a group id has 1 to ", kMaxNameBytes, " bytes, not ",
+                   group.size(), "; choose another name for the group");
 }
 
 absl::Status CheckNames(const char* kind, std::initializer_list<std::string_view> names) {
   for (const std::string_view name : names) {
     if (name.size() > kMaxNameBytes) {
-      return MakeError(v1::INVALID_REQUEST, absl::StrCat(kind, " has at most ", kMaxNameBytes,
-                                                         " bytes, but this one has ", name.size(),
-                                                         "; choose a shorter one"));
+      return MakeError(v1::INVALID_REQUEST, kind, " has at most ", kMaxNameBytes,
+                       " bytes, but this one has ", name.size(), "; choose a shorter one");
     }
     if (!IsValidUtf8(name)) {
-      return MakeError(v1::INVALID_REQUEST, absl::StrCat(kind, " must be valid UTF-8"));
+      return MakeError(v1::INVALID_REQUEST, kind, " must be valid UTF-8");
     }
   }
   return absl::OkStatus();
 }
 
 absl::Status UnknownGroup(const std::string& name) {
-  return MakeError(v1::GROUP_ID_NOT_FOUND,
-                   absl::StrCat("there is no consumer group ", name,
-                                "; 'conclave group list' shows all groups"));
+  return MakeError(v1::GROUP_ID_NOT_FOUND, "there is no consumer group ", name,
+                   "; 'conclave group list' shows all groups");
 }
 
 }  // namespace conclave::group

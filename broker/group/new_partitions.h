@@ -12,7 +12,7 @@ namespace conclave::group {
 struct NewPartitions {
   // The partitions that the members subscribe to, but that are not assigned yet.
   size_t unassigned = 0;
-  // The new partitions for which the coordinator would store an offset; see
+  // The new partitions for which the coordinator would commit offset 0; see
   // StartNewPartitionsAtZero().
   size_t without_offset = 0;
 };

@@ -100,7 +100,7 @@ TEST_F(OffsetsTest, NewPartitionsStartAtZeroEvenAfterAFailedAppend) {
 }
 
 TEST_F(OffsetsTest, AGroupWithoutRoomForNewPartitionsLosesItsMembersAndDoesNotGrow) {
-  harness.coordinator->SetAdmitPartitions(
+  harness.coordinator->part<TopicChangeHandler>().SetAdmitPartitions(
       [](const std::string&, NewPartitions count) -> absl::StatusOr<std::shared_ptr<void>> {
         EXPECT_EQ(count.without_offset, count.unassigned);
         if (count.unassigned > 1) return MakeError(v1::OVERLOADED, "no room");
@@ -196,7 +196,7 @@ TEST_F(OffsetsTest, AnInvalidOffsetDoesNotAffectTheOthers) {
     offset.set_offset(5);
   }
   const RequestId request = harness.NewRequest();
-  harness.coordinator->CommitOffsets(request, commit, harness.now);
+  harness.coordinator->part<OffsetCommitHandler>().CommitOffsets(request, commit, harness.now);
   harness.Run();
   const auto& response = std::get<v1::CommitOffsetsResponse>(harness.ReplyTo(request)->response);
   EXPECT_EQ(response.offsets(0).error().code(), v1::NONE);
@@ -245,7 +245,7 @@ TEST_F(OffsetsTest, AGroupIsDeletedWithItsOffsetsOnceItIsEmpty) {
     v1::DeleteGroupRequest asked;
     asked.set_group("g");
     const RequestId request = harness.NewRequest();
-    harness.coordinator->DeleteGroup(request, asked, harness.now);
+    harness.coordinator->part<GroupCleaner>().DeleteGroup(request, asked, harness.now);
     harness.Run();
     return request;
   };
@@ -315,7 +315,8 @@ TEST_F(OffsetsTest, OffsetsAreHiddenWhileTheirTopicIsDeletedAndComeBackUnderItsN
   EXPECT_EQ(CommitAlone(0, 42), v1::NONE);
   const PartitionId old = harness.P("t", 0);
   bool is_deleted = true;
-  harness.coordinator->SetIsTopicDeleted([&](TopicId id) { return is_deleted && id == old.topic; });
+  harness.coordinator->part<TopicView>().SetIsDeleted(
+      [&](TopicId id) { return is_deleted && id == old.topic; });
   harness.SetTopic("t", 4, 2);
   const auto all_offsets = [&] {
     return std::get<v1::FetchOffsetsResponse>(harness.ReplyTo(harness.Fetch("g", {}))->response);
@@ -557,7 +558,8 @@ TEST_F(OffsetsTest, AnAbsentLeaderEpochIsNotEpochZero) {
   commit.set_member_epoch(-1);
   commit.add_offsets()->set_topic("t");
   for (const int expected : {-1, 0}) {
-    harness.coordinator->CommitOffsets(harness.NewRequest(), commit, harness.now);
+    harness.coordinator->part<OffsetCommitHandler>().CommitOffsets(harness.NewRequest(), commit,
+                                                                   harness.now);
     harness.Run();
     const auto& fetched =
         std::get<v1::FetchOffsetsResponse>(harness.ReplyTo(harness.Fetch("g"))->response);

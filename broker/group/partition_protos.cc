@@ -2,7 +2,6 @@
 
 #include <optional>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/types/ids.h"
 
@@ -11,20 +10,19 @@ namespace conclave::group {
 absl::StatusOr<PartitionId> LocatePartition(const TopicView& topics, const std::string& topic,
                                             const std::string& topic_id, int32_t partition) {
   if (partition < 0) {
-    return MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION,
-                     absl::StrCat("there is no partition ", partition, " of topic ", topic));
+    return MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION, "there is no partition ", partition,
+                     " of topic ", topic);
   }
   if (!topic_id.empty()) {
     const auto id = TopicId::FromBytes(topic_id);
     if (id && !id->IsNone()) return PartitionId{*id, PartitionIndex(partition)};
-    return MakeError(v1::INVALID_REQUEST,
-                     absl::StrCat("the id given for topic ", topic, " does not have 16 bytes"));
+    return MakeError(v1::INVALID_REQUEST, "the id given for topic ", topic,
+                     " does not have 16 bytes");
   }
   const TopicInfo* found = topics.Find(topic);
   if (found != nullptr) return PartitionId{found->id, PartitionIndex(partition)};
-  return MakeError(
-      v1::UNKNOWN_TOPIC_OR_PARTITION,
-      absl::StrCat("topic ", topic, " does not exist, or this broker does not know it yet"));
+  return MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION, "topic ", topic,
+                   " does not exist, or this broker does not know it yet");
 }
 
 v1::OwnedPartitions PartitionsToProto(const TopicView& topics, const PartitionSet& partitions) {

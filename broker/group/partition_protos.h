@@ -20,16 +20,18 @@ absl::StatusOr<PartitionId> LocatePartition(const TopicView& topics, const std::
                                             const std::string& topic_id, int32_t partition);
 
 v1::OwnedPartitions PartitionsToProto(const TopicView& topics, const PartitionSet& partitions);
-// Skips topics that are unknown and have no id, because no member can own their partitions.
+// Converts a member's owned partitions to partition ids. Skips topics that are unknown and have no
+// id, because no member can own their partitions.
 PartitionSet PartitionsFromProto(const TopicView& topics, const v1::OwnedPartitions& owned);
 
-// Returns -1 if a committed or copied offset has no leader epoch.
+// Returns the leader epoch in an offset message; -1 if it is not set.
 template <class Message>
 LeaderEpoch LeaderEpochOf(const Message& offset) {
   return LeaderEpoch(offset.has_leader_epoch() ? offset.leader_epoch() : -1);
 }
 
-// `offset` is null if the group has no offset for the partition.
+// Converts a committed offset for a response. `offset` is null if the group has no offset for the
+// partition.
 v1::CommittedOffset OffsetToProto(const TopicView& topics, const PartitionId& partition,
                                   const StoredOffset* offset);
 

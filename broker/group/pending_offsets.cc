@@ -11,7 +11,7 @@ using PendingOffsets = std::map<PendingKey, PendingOffset>;
 
 // Returns the pending offsets of a group for one partition. They are a copy, so that the caller can
 // write records while it iterates over them.
-PendingOffsets PendingOf(const RecordWriter& writer, const std::string& name,
+PendingOffsets PendingOf(const GroupRecordWriter& writer, const std::string& name,
                          const PartitionId& partition) {
   const Group* group = writer.image().Find(name);
   if (group == nullptr) return {};
@@ -19,7 +19,7 @@ PendingOffsets PendingOf(const RecordWriter& writer, const std::string& name,
           group->pending.upper_bound({partition, ProducerId(INT64_MAX)})};
 }
 
-PendingOffsets AllPendingOf(const RecordWriter& writer, const std::string& name) {
+PendingOffsets AllPendingOf(const GroupRecordWriter& writer, const std::string& name) {
   const Group* group = writer.image().Find(name);
   return group == nullptr ? PendingOffsets() : group->pending;
 }
@@ -31,7 +31,7 @@ bool HasPendingOffset(const Group& group, const PartitionId& partition) {
   return first != group.pending.end() && first->first.first == partition;
 }
 
-void AddPendingOffset(RecordWriter& writer, const std::string& group, const PendingKey& key,
+void AddPendingOffset(GroupRecordWriter& writer, const std::string& group, const PendingKey& key,
                       const StoredOffset& offset, int32_t transaction_number) {
   int64_t order = 0;
   for (const auto& [other, pending] : PendingOf(writer, group, key.first))
@@ -39,7 +39,7 @@ void AddPendingOffset(RecordWriter& writer, const std::string& group, const Pend
   writer.Put(RecordOfPending(group, key, {offset, transaction_number, order}));
 }
 
-void EndPendingOffsets(RecordWriter& writer, const std::string& group, ProducerId producer,
+void EndPendingOffsets(GroupRecordWriter& writer, const std::string& group, ProducerId producer,
                        int32_t transaction_number, bool commit) {
   for (auto& [key, ended] : AllPendingOf(writer, group)) {
     if (key.second != producer || ended.transaction_number != transaction_number) continue;
@@ -56,7 +56,7 @@ void EndPendingOffsets(RecordWriter& writer, const std::string& group, ProducerI
   }
 }
 
-void DropPendingOffsets(RecordWriter& writer, const std::string& group,
+void DropPendingOffsets(GroupRecordWriter& writer, const std::string& group,
                         const std::function<bool(const PartitionId&)>& selects) {
   for (const auto& [key, pending] : AllPendingOf(writer, group)) {
     if (selects(key.first)) writer.Put(PendingTombstone(group, key));

@@ -23,7 +23,7 @@ class PendingOffsetsTest : public testing::Test {
 
   const PartitionId partition_{TopicId::FromRandom(1, 2), PartitionIndex(0)};
   GroupImage image_;
-  RecordWriter writer_{image_, WallTime()};
+  GroupRecordWriter writer_{image_, WallTime()};
 };
 
 TEST_F(PendingOffsetsTest, OnlyTheCommitOfItsOwnTransactionStoresAnOffset) {

@@ -71,7 +71,7 @@ std::set<std::string> SubscribedTopics(const MemberDescription& member, const To
   return names;
 }
 
-void RecordWriter::SetEmptySince(const std::string& group, std::optional<WallTime> since) {
+void GroupRecordWriter::SetEmptySince(const std::string& group, std::optional<WallTime> since) {
   Group header;
   if (const Group* now = image_.Find(group)) {
     header.epoch = now->epoch;
@@ -81,8 +81,8 @@ void RecordWriter::SetEmptySince(const std::string& group, std::optional<WallTim
   Put(RecordOfGroup(group, header));
 }
 
-GroupEpoch RecordWriter::IncreaseEpoch(const std::string& group,
-                                       std::optional<std::string> reason) {
+GroupEpoch GroupRecordWriter::IncreaseEpoch(const std::string& group,
+                                            std::optional<std::string> reason) {
   if (const auto raised = raised_.find(group); raised != raised_.end()) return raised->second;
   Group header;
   if (const Group* now = image_.Find(group); now != nullptr) {
@@ -99,7 +99,7 @@ GroupEpoch RecordWriter::IncreaseEpoch(const std::string& group,
   return header.epoch;
 }
 
-void StartNewPartitionsAtZero(RecordWriter& writer, const std::string& group,
+void StartNewPartitionsAtZero(GroupRecordWriter& writer, const std::string& group,
                               const TopicView& topics) {
   const Group* now = writer.image().Find(group);
   if (now == nullptr) return;
@@ -126,7 +126,7 @@ void StartNewPartitionsAtZero(RecordWriter& writer, const std::string& group,
   for (GroupRecord& record : records) writer.Put(std::move(record));
 }
 
-void Rebalance(RecordWriter& writer, const std::string& group, const TopicView& topics,
+void Rebalance(GroupRecordWriter& writer, const std::string& group, const TopicView& topics,
                const std::string& reason) {
   writer.IncreaseEpoch(group, reason);
   const Group& now = *writer.image().Find(group);
@@ -146,7 +146,7 @@ bool TargetsAreOutdated(const GroupImage& image, const std::string& group,
   return false;
 }
 
-void Reconcile(RecordWriter& writer, const std::string& group) {
+void Reconcile(GroupRecordWriter& writer, const std::string& group) {
   const Group* now = writer.image().Find(group);
   std::map<PartitionId, std::string> holders;
   for (const auto& [id, member] : now->members) {
@@ -168,8 +168,8 @@ void Reconcile(RecordWriter& writer, const std::string& group) {
   }
 }
 
-bool ApplyRevocations(RecordWriter& writer, const std::string& group, const std::string& member,
-                      GroupEpoch epoch, const PartitionSet& owned) {
+bool ApplyRevocations(GroupRecordWriter& writer, const std::string& group,
+                      const std::string& member, GroupEpoch epoch, const PartitionSet& owned) {
   Member next = *writer.image().FindMember(group, member);
   for (auto it = next.held.begin(); it != next.held.end();) {
     const auto& [partition, held] = *it;
@@ -188,8 +188,8 @@ bool ApplyRevocations(RecordWriter& writer, const std::string& group, const std:
   return true;
 }
 
-bool ReleaseUndelivered(RecordWriter& writer, const std::string& group, const std::string& member,
-                        GroupEpoch epoch) {
+bool ReleaseUndelivered(GroupRecordWriter& writer, const std::string& group,
+                        const std::string& member, GroupEpoch epoch) {
   const auto is_undelivered = [&](const auto& entry) {
     return entry.second.IsRevoked() && entry.second.since > epoch;
   };
@@ -201,7 +201,7 @@ bool ReleaseUndelivered(RecordWriter& writer, const std::string& group, const st
   return true;
 }
 
-void RemoveMember(RecordWriter& writer, const std::string& group, const std::string& member) {
+void RemoveMember(GroupRecordWriter& writer, const std::string& group, const std::string& member) {
   writer.Put(MemberTombstone(group, member));
   writer.Put(TargetTombstone(group, member));
   writer.Put(HoldingTombstone(group, member));

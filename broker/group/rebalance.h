@@ -4,12 +4,12 @@
 #include <set>
 #include <string>
 
-#include "broker/group/record_writer.h"
+#include "broker/group/group_record_writer.h"
 #include "broker/group/topic_view.h"
 #include "broker/group/types.h"
 
 // Computes how a group changes (KIP-848): first the target assignment from the members, then the
-// next steps of each member towards its target. All changes are added to a RecordWriter.
+// next steps of each member towards its target. All changes are added to a GroupRecordWriter.
 namespace conclave::group {
 
 // Returns the topics that the member has named, and the existing topics that match its pattern.
@@ -23,15 +23,15 @@ Assignor ChosenAssignor(const Group& group);
 // added to a topic, and topics that were created, or deleted and created again, after a member had
 // subscribed to them. The group existed before the first record of these partitions, so it must
 // read them from the beginning. The reset policy is only for groups that start later. Call this
-// before any other change is added to `writer`, while the targets are still the old ones.
-// Topics that only polling members read are left out: Kafka's clients apply their reset policy.
-void StartNewPartitionsAtZero(RecordWriter& writer, const std::string& group,
+// before any other change is added to `writer`, while the targets are still the old ones. Topics
+// that only Kafka's consumers read are left out: Kafka's clients apply their reset policy.
+void StartNewPartitionsAtZero(GroupRecordWriter& writer, const std::string& group,
                               const TopicView& topics);
 
 // Computes a new target assignment and moves the members towards it. Also increases the group
 // epoch. Call this when the members, a subscription or the number of partitions have changed.
 // `reason` is for operators.
-void Rebalance(RecordWriter& writer, const std::string& group, const TopicView& topics,
+void Rebalance(GroupRecordWriter& writer, const std::string& group, const TopicView& topics,
                const std::string& reason);
 
 // Returns true if a new computation of the targets would give another result. This happens if
@@ -41,22 +41,22 @@ bool TargetsAreOutdated(const GroupImage& image, const std::string& group, const
 // Moves every member as far towards its target as is possible now. Asks members to revoke
 // partitions that are not in their target, and assigns partitions that nobody owns. A member whose
 // partitions change gets the new group epoch; all others stay unchanged.
-void Reconcile(RecordWriter& writer, const std::string& group);
+void Reconcile(GroupRecordWriter& writer, const std::string& group);
 
 // Applies a member's report that it owns `owned`. The member has sent it after it had received its
 // assignment of `epoch`. Partitions that it had been asked to revoke by then, and that it does not
 // own any more, become free. Returns false if no partition becomes free.
-bool ApplyRevocations(RecordWriter& writer, const std::string& group, const std::string& member,
-                      GroupEpoch epoch, const PartitionSet& owned);
+bool ApplyRevocations(GroupRecordWriter& writer, const std::string& group,
+                      const std::string& member, GroupEpoch epoch, const PartitionSet& owned);
 
-// Frees the partitions that a polling member was given and asked to revoke after `epoch`, the last
-// epoch that it has received. It has never heard of them, so it would never report that it has
-// revoked them. Returns false if no partition becomes free.
-bool ReleaseUndelivered(RecordWriter& writer, const std::string& group, const std::string& member,
-                        GroupEpoch epoch);
+// Frees partitions whose assignment never reached a Kafka consumer: they were assigned and revoked
+// after `epoch`, the last epoch that the consumer has received. The consumer would never confirm
+// their revocation. Returns false if no partition becomes free.
+bool ReleaseUndelivered(GroupRecordWriter& writer, const std::string& group,
+                        const std::string& member, GroupEpoch epoch);
 
 // Adds tombstones for all records of a member. Call Rebalance() afterwards.
-void RemoveMember(RecordWriter& writer, const std::string& group, const std::string& member);
+void RemoveMember(GroupRecordWriter& writer, const std::string& group, const std::string& member);
 
 }  // namespace conclave::group
 

@@ -17,14 +17,13 @@ constexpr uint32_t kVersion = 1;
 
 absl::Status DamagedRecord(std::string why) {
   return MakeError(v1::CORRUPT_MESSAGE,
-                   absl::StrCat("a record in __consumer_offsets is damaged: ", std::move(why)));
+                   "a record in __consumer_offsets is damaged: ", std::move(why));
 }
 
 absl::Status WrittenByNewerVersion(const std::string& what) {
-  return MakeError(v1::UNSUPPORTED_VERSION,
-                   absl::StrCat("__consumer_offsets contains ", what,
-                                ", which this version does not support. A newer version has "
-                                "written it; upgrade this broker"));
+  return MakeError(v1::UNSUPPORTED_VERSION, "__consumer_offsets contains ", what,
+                   ", which this version does not support. A newer version has "
+                   "written it; upgrade this broker");
 }
 
 v1::GroupRecordKey MemberKey(v1::GroupMemberKey* (v1::GroupRecordKey::*kind)(),

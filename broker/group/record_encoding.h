@@ -27,7 +27,7 @@ v1::GroupTargetValue TargetToProto(const PartitionSet& target);
 // Sets the version of the value, and serializes it.
 GroupRecord MakeRecord(std::string key, v1::GroupRecordValue value);
 
-// These functions return the two errors above.
+// These parsers return CORRUPT_MESSAGE or UNSUPPORTED_VERSION for input that they cannot read.
 absl::StatusOr<v1::GroupRecordValue> ParseValue(std::string_view bytes,
                                                 v1::GroupRecordValue::ValueCase kind);
 absl::StatusOr<TopicId> ParseTopicId(const std::string& bytes);

@@ -51,7 +51,7 @@ void StoreOffset(const StoredOffset& offset, v1::GroupOffsetValue& out) {
   if (offset.leader_epoch) out.set_leader_epoch(offset.leader_epoch->value());
   out.set_metadata(offset.metadata);
   out.set_topic(offset.topic);
-  out.set_restore_epoch(offset.restore_epoch.value());
+  out.set_restore_epoch(offset.truncation_epoch.value());
   out.set_moved_from_link(offset.moved_from_link);
   out.set_committed_unix_ms(offset.committed_at.unix_millis());
   if (offset.unread_since) out.set_unread_since_unix_ms(offset.unread_since->unix_millis());
@@ -61,7 +61,7 @@ StoredOffset RestoreOffset(const v1::GroupOffsetValue& in) {
   StoredOffset offset{Offset(in.offset()), std::nullopt, in.metadata(), in.topic(),
                       WallTime::FromUnixMillis(in.committed_unix_ms())};
   if (in.has_leader_epoch()) offset.leader_epoch = LeaderEpoch(in.leader_epoch());
-  offset.restore_epoch = LeaderEpoch(in.restore_epoch());
+  offset.truncation_epoch = LeaderEpoch(in.restore_epoch());
   offset.moved_from_link = in.moved_from_link();
   if (in.has_unread_since_unix_ms())
     offset.unread_since = WallTime::FromUnixMillis(in.unread_since_unix_ms());
@@ -106,9 +106,8 @@ absl::StatusOr<RecordName> NameOfOffset(RecordKind kind, const v1::GroupOffsetKe
 
 absl::Status ClassicJoin::CheckGeneration(int32_t sent) const {
   if (GroupEpoch(sent) == generation) return absl::OkStatus();
-  return MakeError(v1::ILLEGAL_GENERATION,
-                   absl::StrCat("the member is in generation ", generation.value(), ", not ", sent,
-                                "; it must join again"));
+  return MakeError(v1::ILLEGAL_GENERATION, "the member is in generation ", generation.value(),
+                   ", not ", sent, "; it must join again");
 }
 
 GroupRecord RecordOfGroup(const std::string& name, const Group& group) {

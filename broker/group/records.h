@@ -77,10 +77,11 @@ struct StoredOffset {
   // When the coordinator noticed that the group has members, but none of them reads this topic. The
   // offset expires one retention time later. A commit clears this field.
   std::optional<WallTime> unread_since = std::nullopt;
-  // Identifies the last restore from a bucket, or the last rewind by a link, that the topic had
-  // before this offset was committed; 0 if it had none. See RestoredEnd and rewound_offsets.h.
-  LeaderEpoch restore_epoch{0};
-  // The link that was copying the topic when a client committed this offset; otherwise 0.
+  // The first leader epoch after the last truncation (by a restore or a cluster link) that preceded
+  // this commit; 0 if there was none. It shows whether a Truncation is newer than this offset.
+  LeaderEpoch truncation_epoch{0};
+  // The id of the cluster link that was mirroring the topic when a local client committed this
+  // offset; otherwise 0. That link must not overwrite the offset.
   uint64_t moved_from_link = 0;
 
   friend bool operator==(const StoredOffset&, const StoredOffset&) = default;
@@ -118,13 +119,14 @@ GroupRecord HoldingTombstone(const std::string& group, const std::string& member
 GroupRecord OffsetTombstone(const std::string& group, const PartitionId& partition);
 GroupRecord PendingTombstone(const std::string& group, const PendingKey& key);
 
-// Every record passes this function before it is appended to the log of a cluster with the feature
-// level `level`. Returns the errors of CheckLevel(). From kOwnerLevel on, it adds the result of
-// `owner_of` to the records that describe a whole group.
+// Checks that the feature level `level` allows `record`; call it before every append. Returns the
+// errors of CheckLevel(). From kOwnerLevel on, it also stores `owner_of(group)`, the user who is
+// charged for the group's memory, in group-level records.
 absl::Status AdmitRecord(
     GroupRecord& record, FeatureLevel level,
     const std::function<std::string(const std::string& group)>& owner_of = nullptr);
-// Returns the owner that a valid value names; it may be empty.
+// Returns the user who is charged for the group's memory, from a valid record value; it may be
+// empty.
 std::string OwnerInValue(std::string_view value);
 
 enum class RecordKind {
@@ -149,11 +151,13 @@ struct RecordName {
   std::string group;
   // The member id; empty for the records of groups, generations and offsets.
   std::string member;
-  // The partition of an offset or of progress; unused for all other records.
+  // The partition in a record of an offset or of a share group's progress; unused for all other
+  // records.
   PartitionId partition;
   // The producer of a pending offset.
   ProducerId producer = {};
-  // The slot of a page of progress.
+  // For kSharePage, the number that distinguishes the records (pages) of one partition's offset
+  // ranges; see SharePartitionState.
   int32_t slot = 0;
 
   bool IsOfWholeGroup() const {
@@ -167,8 +171,8 @@ struct RecordName {
 // key.
 absl::StatusOr<RecordName> ParseRecordKey(std::string_view key);
 
-// Parse the value of a record whose key has the matching kind. All except the last two store
-// it in the second argument. If the value is invalid, they change nothing and return
+// These functions parse the value of a record whose key has the matching kind. Functions with a
+// second argument store the result there. If the value is invalid, they change nothing and return
 // CORRUPT_MESSAGE or UNSUPPORTED_VERSION.
 absl::Status ParseGroupValue(std::string_view value, Group& group);
 absl::Status ParseGenerationValue(std::string_view value, Group& group);

@@ -42,8 +42,9 @@ struct MemberDismissal {
   absl::Status status;
 };
 
-// Answers a call after a leadership check. The call has found nothing to change, but a newer
-// coordinator may have more.
+// Answers a call after the replicas have confirmed that this broker is still the leader. The call
+// wrote no records, so no commit proves that this broker is still the coordinator and has the
+// latest state.
 struct ConfirmedReply {
   Reply reply;
 };

@@ -36,21 +36,23 @@ class TopicView {
   // Sets the topic with this name. nullopt: the topic has been deleted.
   void Set(const std::string& name, std::optional<TopicInfo> topic);
 
-  // `is_deleted` returns true for a topic that has been deleted and can still be undeleted. Groups
-  // keep the offsets of such a topic, but clients cannot see them.
+  // Sets the callback that recognizes a topic that has been deleted and can still be undeleted.
+  // Groups keep the offsets of such a topic, but clients cannot see them.
   void SetIsDeleted(std::function<bool(TopicId)> is_deleted) {
     is_deleted_ = std::move(is_deleted);
   }
   bool IsDeleted(TopicId id) const { return is_deleted_ && is_deleted_(id); }
 
   using RestoredEndFinder = std::function<std::optional<RestoredEnd>(const PartitionId&)>;
-  // `find` returns nullopt for a topic that no restore has created.
+  // Sets the callback that returns the end offset up to which a partition was restored from the
+  // bucket; nullopt if it was not restored.
   void SetRestoredEnds(RestoredEndFinder find) { find_restored_end_ = std::move(find); }
   std::optional<RestoredEnd> FindRestoredEnd(const PartitionId& id) const {
     return find_restored_end_ ? find_restored_end_(id) : std::nullopt;
   }
 
-  // `links` must outlive this object. Without this call, no topic has a link.
+  // Sets the state of the cluster links. `links` must outlive this object. Without this call, no
+  // topic has a link.
   void SetLinks(const LinkState& links) { links_ = &links; }
   const LinkState& links() const;
 
@@ -67,8 +69,8 @@ class TopicView {
   // Returns the names of the topics that match a subscription pattern. An invalid or empty pattern
   // matches nothing. The reference is valid until the next call of any method.
   const std::set<std::string>& Matching(const std::string& pattern) const;
-  // Returns the compiled pattern. The view keeps it and its topics up to date until KeepPatterns()
-  // removes it.
+  // Returns the compiled pattern. The view caches the pattern and updates its matching topics,
+  // until KeepPatterns() removes the pattern.
   const NamePattern& Compiled(const std::string& pattern) const {
     return MatchesOf(pattern).pattern;
   }

@@ -24,7 +24,8 @@ using GroupEpoch = StrongInt<struct GroupEpochTag, int32_t>;
 // Identifies a stream of a member. The driver chooses the id and never uses it again.
 using StreamId = StrongInt<struct StreamIdTag, uint64_t>;
 
-// The stream ids from this one on belong to HeartbeatAdapter. Drivers use only smaller ones.
+// The stream ids from this one on belong to ConsumerHeartbeatAdapter. Drivers use only smaller
+// ones.
 inline constexpr StreamId kFirstPollStream{uint64_t{1} << 63};
 
 // Special values of the epoch in a member's message.
@@ -32,7 +33,8 @@ inline constexpr int32_t kJoinEpoch = 0;
 inline constexpr int32_t kLeaveEpoch = -1;
 inline constexpr int32_t kTemporaryLeaveEpoch = -2;
 
-// No log reaches this offset. The limit keeps sums of offsets from overflowing.
+// The greatest offset that a group may commit. No log reaches this offset. The limit keeps sums of
+// offsets from overflowing.
 inline constexpr int64_t kMaxCommittedOffset = int64_t{1} << 62;
 
 }  // namespace conclave::group

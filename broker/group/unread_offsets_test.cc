@@ -37,7 +37,7 @@ class UnreadOffsetsTest : public ::testing::Test {
       topic.mutable_partitions()->Add(partitions.begin(), partitions.end());
     }
     const RequestId request = harness.NewRequest();
-    harness.coordinator->DeleteOffsets(request, asked, harness.now);
+    harness.coordinator->part<GroupCleaner>().DeleteOffsets(request, asked, harness.now);
     harness.Run();
     return ErrorCodeOf(harness.ReplyTo(request)->status);
   }

@@ -147,8 +147,7 @@ absl::Status Journal::Truncate(const PartitionId& log, Offset end) {
   }
   if (!written.ok()) return written.status();
   if (!*written) {
-    return MakeError(v1::OUT_OF_RESOURCES,
-                     absl::StrCat(directory_, ": no file of the journal has free space"));
+    return MakeError(v1::OUT_OF_RESOURCES, directory_, ": no file of the journal has free space");
   }
   const MutexLock lock(mutex_);
   for (const auto& file : files_) file->contents.Truncated(log, end);

@@ -12,7 +12,7 @@
 #include "absl/base/thread_annotations.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "broker/journal/journal_contents.h"
+#include "broker/journal/journal_file_index.h"
 #include "broker/journal/journal_format.h"
 #include "common/base/executor/mutex.h"
 #include "common/base/fs/file_system.h"
@@ -25,7 +25,7 @@ namespace conclave::journal {
 // The journal of a data directory. It makes new records of many logs durable with one sync: the
 // records are written to the segments of their logs and to the journal, and only the journal is
 // synced. The segments are synced later, when the journal needs the space again. After a power
-// loss, the next process appends the records that the segments have lost; see JournaledRecords.
+// loss, the next process appends the records that the segments have lost; see RecoveredJournal.
 //
 // The journal consists of a few files that are filled with zeros in advance and then overwritten in
 // turn, because a sync is faster if the size of the file does not change. Write() returns false
@@ -35,8 +35,8 @@ namespace conclave::journal {
 class Journal {
  public:
   struct Options {
-    // The sizes of a file. A file grows with the number of logs that it has records of. A minimum
-    // of 0 switches the journal off.
+    // The size limits for one journal file. A file grows with the number of logs that it has
+    // records of. A minimum of 0 switches the journal off.
     uint64_t min_file_bytes = uint64_t{1} << 20;
     uint64_t max_file_bytes = uint64_t{128} << 20;
   };
@@ -55,7 +55,7 @@ class Journal {
     Offset end;
     // Consecutive batches. The journal or the synced segments must have all records before them.
     std::string batches;
-    // The log sets this to true before it calls Truncate(). The records are then not written.
+    // If this is true, the journal skips these records. The log sets it before it calls Truncate().
     std::shared_ptr<const std::atomic<bool>> is_void;
   };
   // Writes and syncs records. Returns false if there is no space; nothing is written then.
@@ -77,10 +77,11 @@ class Journal {
 
   // Returns true if AddFile() should run soon.
   bool NeedsFile() const;
-  // Like NeedsFile(), but returns true to only one caller, which must then call AddFile().
+  // Returns true if the journal needs more file space. Only one caller gets true, and must then
+  // call AddFile().
   bool ClaimNewFile();
   // Creates another file, or lengthens one that is not in use. Takes up to a second, so call it on
-  // a worker, and only once at a time.
+  // an I/O thread, and only once at a time.
   absl::Status AddFile();
 
  private:
@@ -88,23 +89,26 @@ class Journal {
     std::unique_ptr<File> file;
     int number = 0;
     uint64_t size = 0;
-    // The position of the next group.
+    // The file position of the next write (JournalGroup).
     uint64_t position = kJournalBlockBytes;
-    // The sequence numbers of its groups, 0 if it has none, and their total size.
+    // The sequence numbers of the first and the last write (JournalGroup) in this file; 0 if the
+    // file has no writes.
     uint64_t first_sequence = 0;
     uint64_t last_sequence = 0;
+    // The total size of the writes in this file.
     uint64_t used_bytes = 0;
-    // True if the next group is the first one since the file was reused.
+    // True if the next write is the first one since the file was reused.
     bool is_reused = false;
     // True while AddFile() lengthens the file, and while UseNextFile() prepares its use.
     bool is_taken = false;
-    JournalContents contents;
+    JournalFileIndex contents;
   };
 
   // Replaces the file `key` durably. Recovery then ignores everything that was written to the
   // journal with another key.
   absl::Status StoreKey(JournalKey key, const JournalFileSizes& sizes = {});
-  // Adds the durable size of a file to the file `key`. Call this before the new space is used.
+  // Stores the size of a journal file in the file named `key`, so that recovery can detect a
+  // truncated file. Call this before the new space is used.
   absl::Status ListFile(int number, uint64_t size);
   absl::Status RemoveOldFiles();
 
@@ -133,15 +137,16 @@ class Journal {
   // True from ClaimNewFile() until the end of AddFile().
   std::atomic<bool> is_adding_file_ = false;
 
-  // Held while a group is written and synced.
+  // Held while a JournalGroup is written and synced.
   Mutex write_mutex_;
-  // Written under both `write_mutex_` and `mutex_`, and read under either. No annotation can
-  // express that.
+  // The random number that is part of every checksum in this journal. Written under both
+  // `write_mutex_` and `mutex_`, and read under either. No annotation can express that.
   JournalKey key_ = 0;
   uint64_t next_sequence_ ABSL_GUARDED_BY(write_mutex_) = 1;
-  // `first_needed` of the last group.
+  // The sequence number of the oldest write that recovery needs, as stored in the last
+  // JournalGroup.
   uint64_t stored_first_needed_ ABSL_GUARDED_BY(write_mutex_) = 0;
-  // The log end offsets and the truncations of the last group.
+  // The log end offsets and the truncations in the last write to the journal.
   v1::JournalGroup previous_ ABSL_GUARDED_BY(write_mutex_);
   absl::Status failure_ ABSL_GUARDED_BY(write_mutex_);
 
@@ -149,11 +154,12 @@ class Journal {
   Mutex list_mutex_;
   JournalFileSizes listed_ ABSL_GUARDED_BY(list_mutex_);
 
-  // Held only for a short time. Protects the files, except for their bytes.
+  // Held only for a short time. Protects `files_` and the state of each JournalFile, but not the
+  // contents on disk.
   mutable Mutex mutex_;
   bool is_started_ ABSL_GUARDED_BY(mutex_) = false;
   std::vector<std::unique_ptr<JournalFile>> files_ ABSL_GUARDED_BY(mutex_);
-  // The file to which groups are written; nullptr at first. Like `key_`, it is written under
+  // The file that receives new writes; nullptr at first. Like `key_`, it is written under
   // both mutexes and read under either, so it has no annotation.
   JournalFile* active_ = nullptr;
   int last_file_number_ ABSL_GUARDED_BY(mutex_) = 0;

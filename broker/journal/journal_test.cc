@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "broker/journal/journal_format.h"
-#include "broker/journal/journaled_records.h"
+#include "broker/journal/recovered_journal.h"
 #include "broker/log/testing/log_testing.h"
 #include "common/base/fs/sim_file_system.h"
 #include "common/base/random/random.h"
@@ -60,15 +60,15 @@ class JournalTest : public testing::Test {
     EXPECT_TRUE(written.ok()) << written.status();
     return written.ok() && *written;
   }
-  JournaledRecords Read() {
-    auto records = JournaledRecords::Read(fs_, kDirectory);
+  RecoveredJournal Read() {
+    auto records = RecoveredJournal::Read(fs_, kDirectory);
     EXPECT_TRUE(records.ok()) << records.status();
     return *std::move(records);
   }
   // Returns the batches that the next process finds.
   std::string Found(int log) {
-    const JournaledRecords records = Read();
-    const JournaledRecords::Log* found = records.Find(Log(log));
+    const RecoveredJournal records = Read();
+    const RecoveredJournal::Log* found = records.Find(Log(log));
     std::string batches;
     if (found != nullptr) {
       for (const std::string& run : found->batches) batches += run;
@@ -253,10 +253,10 @@ TEST_F(JournalTest, SurvivesAPowerLossAtEachStep) {
     }
     stops += is_running ? 0 : 1;
     LosePower();
-    const JournaledRecords found = Read();
+    const RecoveredJournal found = Read();
     for (const auto& [log, state] : logs) {
       std::map<int64_t, std::string> batches;
-      if (const JournaledRecords::Log* records = found.Find(Log(log))) {
+      if (const RecoveredJournal::Log* records = found.Find(Log(log))) {
         for (const std::string& run : records->batches) {
           batches[ParseBatchHeader(run).base_offset.value()] = run;
         }
@@ -278,7 +278,7 @@ TEST_F(JournalTest, ReportsRecordsThatADamagedGroupHad) {
   ASSERT_TRUE(Write(1, 0, 3));
   ASSERT_TRUE(Write(1, 3, 4));
   fs_.FlipBits("journal/1", 2 * 4096 + 100);
-  const JournaledRecords found = Read();
+  const RecoveredJournal found = Read();
   EXPECT_EQ(found.Find(Log(0))->batches, std::vector<std::string>{Batches(0, 3)});
   // The records [0, 3) are missing, but the log had them durably.
   EXPECT_EQ(found.Find(Log(1))->batches, std::vector<std::string>{Batches(3, 4)});

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstddef>
 
-#include "absl/strings/str_cat.h"
 #include "broker/journal/journal_format.h"
 #include "common/base/buffer/buffer.h"
 #include "common/base/error/error.h"
@@ -21,7 +20,7 @@ constexpr JournalKey kNoKey = 0;
 }  // namespace
 
 absl::Status KeepRecords(FileSystem& fs, const std::string& directory,
-                         const JournaledRecords::Log& records) {
+                         const RecoveredJournal::Log& records) {
   v1::JournalGroup group;
   for (const std::string& batches : records.batches) group.add_records()->set_batches(batches);
   group.add_previous_ends()->set_offset(records.end.value());
@@ -29,7 +28,7 @@ absl::Status KeepRecords(FileSystem& fs, const std::string& directory,
                              EncodeJournalGroup(group, kNoKey));
 }
 
-absl::StatusOr<std::optional<JournaledRecords::Log>> ReadKeptRecords(FileSystem& fs,
+absl::StatusOr<std::optional<RecoveredJournal::Log>> ReadKeptRecords(FileSystem& fs,
                                                                      const std::string& directory) {
   const std::string path = JoinPath(directory, kKeptRecordsFile);
   ASSIGN_OR_RETURN(const auto exists, fs.Exists(path));
@@ -37,12 +36,11 @@ absl::StatusOr<std::optional<JournaledRecords::Log>> ReadKeptRecords(FileSystem&
   ASSIGN_OR_RETURN(const auto bytes, ReadWholeFile(fs, path, kMaxBytes));
   auto stored = DecodeJournalGroup(bytes, kNoKey);
   if (!stored || stored->group.previous_ends().empty()) {
-    return MakeError(v1::STORAGE_ERROR,
-                     absl::StrCat(path,
-                                  " is damaged. It has the newest records of this log. Move it "
-                                  "out of the directory to open the log without them"));
+    return MakeError(v1::STORAGE_ERROR, path,
+                     " is damaged. It has the newest records of this log. Move it "
+                     "out of the directory to open the log without them");
   }
-  JournaledRecords::Log records;
+  RecoveredJournal::Log records;
   records.end = Offset(stored->group.previous_ends(0).offset());
   for (v1::JournalRecords& run : *stored->group.mutable_records()) {
     records.batches.push_back(std::move(*run.mutable_batches()));
@@ -56,7 +54,7 @@ absl::Status RemoveKeptRecords(FileSystem& fs, const std::string& directory) {
   return fs.SyncDirectory(directory);
 }
 
-Offset FirstOffset(const JournaledRecords::Log& records) {
+Offset FirstOffset(const RecoveredJournal::Log& records) {
   Offset first = records.end;
   for (const std::string& batches : records.batches) {
     if (batches.size() < kBatchHeaderBytes) continue;
@@ -65,7 +63,7 @@ Offset FirstOffset(const JournaledRecords::Log& records) {
   return first;
 }
 
-uint64_t BytesFrom(const JournaledRecords::Log& records, Offset from) {
+uint64_t BytesFrom(const RecoveredJournal::Log& records, Offset from) {
   uint64_t bytes = 0;
   for (const std::string& batches : records.batches) {
     const auto checked = CheckBatchRun(Buffer(std::string(batches)));

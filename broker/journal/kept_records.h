@@ -7,31 +7,31 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "broker/journal/journaled_records.h"
+#include "broker/journal/recovered_journal.h"
 #include "common/base/fs/file_system.h"
 #include "common/base/types/ids.h"
 
 namespace conclave::journal {
 
-// The name of the file with the records that the journal had of a log that could not be opened. The
-// journal is deleted when all other logs are open, but an operator may still repair this one. The
-// file contains one group in the format of the journal.
+// If a log cannot be opened, this file keeps the log's records from the journal. An operator can
+// then repair the log after the journal has been deleted. The file contains one JournalGroup.
 inline constexpr char kKeptRecordsFile[] = "journaled-records";
 
 // Writes `records` durably to kKeptRecordsFile in the log's directory. Replaces an earlier file.
 absl::Status KeepRecords(FileSystem& fs, const std::string& directory,
-                         const JournaledRecords::Log& records);
-// Returns nullopt if there is no such file.
-absl::StatusOr<std::optional<JournaledRecords::Log>> ReadKeptRecords(FileSystem& fs,
+                         const RecoveredJournal::Log& records);
+// Reads the journal records that KeepRecords() has saved in the log's directory. Returns nullopt if
+// there is no such file.
+absl::StatusOr<std::optional<RecoveredJournal::Log>> ReadKeptRecords(FileSystem& fs,
                                                                      const std::string& directory);
-// Removes the file durably. Call this after its records have been synced in the segments.
+// Removes kKeptRecordsFile durably. Call this after its records have been synced in the segments.
 absl::Status RemoveKeptRecords(FileSystem& fs, const std::string& directory);
 
 // Returns the offset of the first record, or `records.end` if there is none.
-Offset FirstOffset(const JournaledRecords::Log& records);
+Offset FirstOffset(const RecoveredJournal::Log& records);
 // Returns the total size of the consecutive batches that begin at `from`. Returns 0 if there is no
 // batch that begins there.
-uint64_t BytesFrom(const JournaledRecords::Log& records, Offset from);
+uint64_t BytesFrom(const RecoveredJournal::Log& records, Offset from);
 
 }  // namespace conclave::journal
 

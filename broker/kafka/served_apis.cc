@@ -8,7 +8,7 @@
 #include "broker/kafka/admin/nodes.h"
 #include "broker/kafka/admin/reassignments.h"
 #include "broker/kafka/admin/topics.h"
-#include "broker/kafka/groups/group_apis.h"
+#include "broker/kafka/group/group_apis.h"
 #include "broker/kafka/records/fetch.h"
 #include "broker/kafka/records/offsets.h"
 #include "broker/kafka/records/produce.h"
@@ -16,9 +16,9 @@
 #include "broker/kafka/security/quotas.h"
 #include "broker/kafka/security/sasl.h"
 #include "broker/kafka/security/users.h"
-#include "broker/kafka/shares/share_fetch.h"
-#include "broker/kafka/transactions/admin_apis.h"
-#include "broker/kafka/transactions/producer_apis.h"
+#include "broker/kafka/share/share_fetch.h"
+#include "broker/kafka/transaction/admin_apis.h"
+#include "broker/kafka/transaction/producer_apis.h"
 
 namespace conclave::kafka {
 

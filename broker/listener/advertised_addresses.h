@@ -33,8 +33,8 @@ class AdvertisedAddresses {
   // Returns nullopt if the broker is unknown or has no listener with this name.
   std::optional<Address> Find(BrokerId broker, std::string_view listener) const;
 
-  // Replaces the default address of a broker by its address for `listener`, or by none. A hint
-  // that names a controller stays unchanged.
+  // Replaces the default address of a broker by its address for `listener`, or clears the address
+  // if the broker has no such listener. A hint that names a controller stays unchanged.
   void Rewrite(v1::NodeHint& hint, std::string_view listener) const;
 
   FeatureLevel feature_level() const { return feature_level_; }

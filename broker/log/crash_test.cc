@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "broker/journal/journal.h"
-#include "broker/journal/journaled_records.h"
+#include "broker/journal/recovered_journal.h"
 #include "broker/log/derived/producer_state.h"
 #include "broker/log/partition_log.h"
 #include "broker/log/segments/log_damage.h"
@@ -148,8 +148,8 @@ class DoomedLog {
       return opened.status();
     }
     const PartitionId id{TopicId::FromRandom(1, 1), PartitionIndex(0)};
-    absl::StatusOr<journal::JournaledRecords> journaled = journal::JournaledRecords();
-    if (!clean) journaled = journal::JournaledRecords::Read(fs_, kJournalDirectory);
+    absl::StatusOr<journal::RecoveredJournal> journaled = journal::RecoveredJournal();
+    if (!clean) journaled = journal::RecoveredJournal::Read(fs_, kJournalDirectory);
     if (!journaled.ok()) return journaled.status();
     journal_ = std::make_shared<journal::Journal>(
         fs_, kJournalDirectory,

@@ -29,8 +29,8 @@ class LogReader {
  public:
   Offset from() const { return from_; }
 
-  // See PartitionLog::Read() and FindTimestamp(). Pass the same argument as to BeginRead() or
-  // BeginFindTimestamp().
+  // Read() returns whole batches, and FindTimestamp() the first record at or after a timestamp; see
+  // PartitionLog. Pass the same argument as to BeginRead() or BeginFindTimestamp().
   absl::StatusOr<LogRead> Read(size_t max_bytes);
   absl::StatusOr<std::optional<TimestampedOffset>> FindTimestamp(int64_t timestamp_ms);
   // Returns the first record that has the greatest timestamp; nullopt if no record has a timestamp.

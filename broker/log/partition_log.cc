@@ -5,13 +5,12 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "broker/journal/kept_records.h"
 #include "broker/log/changes/log_loader.h"
 #include "broker/log/changes/segment_ages.h"
 #include "broker/log/changes/segment_replacement.h"
+#include "broker/log/checkpoints/known_damage.h"
 #include "broker/log/segments/segment_swap.h"
-#include "broker/log/small_files/known_damage.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 
@@ -26,9 +25,8 @@ FileChange FailingChange(FileChange::Kind kind, absl::Status why) {
 // damage: the log may be the only complete copy. The caller must try again instead of replacing it.
 absl::Status AsTemporaryFailure(const absl::Status& status) {
   if (ErrorCodeOf(status) != v1::STORAGE_ERROR) return status;
-  return MakeError(v1::OUT_OF_RESOURCES,
-                   absl::StrCat("cannot copy records from the journal; repair the disk: ",
-                                std::string(status.message())));
+  return MakeError(v1::OUT_OF_RESOURCES, "cannot copy records from the journal; repair the disk: ",
+                   std::string(status.message()));
 }
 
 }  // namespace
@@ -64,7 +62,7 @@ absl::StatusOr<std::unique_ptr<PartitionLog>> PartitionLog::Open(FileSystem& fs,
 
 absl::Status PartitionLog::Load(const OpenOptions& options) {
   ASSIGN_OR_RETURN(const auto kept, journal::ReadKeptRecords(*files_.fs, directory()));
-  std::vector<const journal::JournaledRecords::Log*> journaled;
+  std::vector<const journal::RecoveredJournal::Log*> journaled;
   if (kept) journaled.push_back(&*kept);
   if (options.journaled != nullptr) journaled.push_back(options.journaled);
   LoadOptions load;
@@ -103,13 +101,13 @@ absl::Status PartitionLog::Load(const OpenOptions& options) {
       durability_.SegmentChanged(segment->base_offset(), /*with_indexes=*/!newest);
     }
   }
-  for (const journal::JournaledRecords::Log* records : journaled) {
+  for (const journal::RecoveredJournal::Log* records : journaled) {
     RETURN_IF_ERROR(ApplyJournal(*records, !options.quarantine_directory.empty()));
   }
   return kept ? RemoveAppliedRecords(*kept, options.quarantine_directory) : absl::OkStatus();
 }
 
-absl::Status PartitionLog::RemoveAppliedRecords(const journal::JournaledRecords::Log& kept,
+absl::Status PartitionLog::RemoveAppliedRecords(const journal::RecoveredJournal::Log& kept,
                                                 const std::string& quarantine_directory) {
   if (kept.end <= log_end()) return journal::RemoveKeptRecords(*files_.fs, directory());
   absl::Status status = CreateDirectories(*files_.fs, quarantine_directory);
@@ -121,7 +119,7 @@ absl::Status PartitionLog::RemoveAppliedRecords(const journal::JournaledRecords:
   return status.ok() ? files_.fs->SyncDirectory(directory()) : status;
 }
 
-absl::Status PartitionLog::ApplyJournal(const journal::JournaledRecords::Log& journaled,
+absl::Status PartitionLog::ApplyJournal(const journal::RecoveredJournal::Log& journaled,
                                         bool accepts_loss) {
   const Offset before = log_end();
   for (const std::string& batches : journaled.batches) {
@@ -268,14 +266,13 @@ absl::StatusOr<AppendResult> PartitionLog::AppendAsLeader(const Buffer& batch,
                                                           LeaderEpoch epoch, WallTime now) {
   RETURN_IF_ERROR(CheckWritable());
   if (epoch < last_epoch()) {
-    return MakeError(
-        v1::FENCED_LEADER_EPOCH,
-        absl::StrCat(directory(), " has records of leader epoch ", last_epoch().value(), "; epoch ",
-                     epoch.value(), " is out of date. Look up the new leader"));
+    return MakeError(v1::FENCED_LEADER_EPOCH, directory(), " has records of leader epoch ",
+                     last_epoch().value(), "; epoch ", epoch.value(),
+                     " is out of date. Look up the new leader");
   }
-  const Classification classification = Classify(header);
+  const SequenceCheck classification = Classify(header);
   if (!classification.status.ok()) return classification.status;
-  if (classification.kind == Classification::Kind::kDuplicate) {
+  if (classification.kind == SequenceCheck::Kind::kDuplicate) {
     return AppendResult{classification.duplicate_of, classification.duplicate_last + 1, true};
   }
   // An unclean election can make a replica the leader while it copies a compacted log. No tombstone
@@ -298,17 +295,15 @@ absl::Status PartitionLog::CheckFollows(std::span<const PlacedBatch> batches) co
   LeaderEpoch epoch = last_epoch();
   for (const PlacedBatch& batch : batches) {
     if (batch.header.base_offset != expected) {
-      return MakeError(v1::CORRUPT_MESSAGE,
-                       absl::StrCat(directory(), ": received a batch with offset ",
-                                    batch.header.base_offset.value(), ", but offset ",
-                                    expected.value(), " was expected; start a new fetch session"));
+      return MakeError(v1::CORRUPT_MESSAGE, directory(), ": received a batch with offset ",
+                       batch.header.base_offset.value(), ", but offset ", expected.value(),
+                       " was expected; start a new fetch session");
     }
     if (batch.header.leader_epoch < epoch) {
-      return MakeError(v1::CORRUPT_MESSAGE,
-                       absl::StrCat(directory(), ": the batch at offset ", expected.value(),
-                                    " has leader epoch ", batch.header.leader_epoch.value(),
-                                    ", but the previous batch has epoch ", epoch.value(),
-                                    "; start a new fetch session"));
+      return MakeError(v1::CORRUPT_MESSAGE, directory(), ": the batch at offset ", expected.value(),
+                       " has leader epoch ", batch.header.leader_epoch.value(),
+                       ", but the previous batch has epoch ", epoch.value(),
+                       "; start a new fetch session");
     }
     expected = batch.header.next_offset();
     epoch = batch.header.leader_epoch;
@@ -416,21 +411,18 @@ bool PartitionLog::FinishRead(const LogReader& reader) const {
 
 absl::Status PartitionLog::CheckReadable(Offset from) const {
   if (is_truncating()) {
-    return MakeError(v1::NOT_READY,
-                     absl::StrCat(directory(), " is being truncated. Try again later"));
+    return MakeError(v1::NOT_READY, directory(), " is being truncated. Try again later");
   }
   if (from < log_start() || from > log_end()) {
-    return MakeError(
-        v1::OFFSET_OUT_OF_RANGE,
-        absl::StrCat("offset ", from.value(), " is outside of the log, which contains offsets ",
-                     log_start().value(), " to ", log_end().value()));
+    return MakeError(v1::OFFSET_OUT_OF_RANGE, "offset ", from.value(),
+                     " is outside of the log, which contains offsets ", log_start().value(), " to ",
+                     log_end().value());
   }
   const auto& replaced = files_.unfinished_replacement;
   if (!replaced || from >= replaced->second) return absl::OkStatus();
-  return MakeError(v1::OUT_OF_RESOURCES,
-                   absl::StrCat(directory(),
-                                ": the broker needs disk space or file descriptors to open a "
-                                "compacted segment. Try again later"));
+  return MakeError(v1::OUT_OF_RESOURCES, directory(),
+                   ": the broker needs disk space or file descriptors to open a "
+                   "compacted segment. Try again later");
 }
 
 EpochEnd PartitionLog::EndOfEpoch(LeaderEpoch epoch) const {
@@ -583,12 +575,10 @@ std::vector<ClosedSegment> PartitionLog::ClosedSegments(Offset limit, WallTime n
 std::optional<FileChange> PartitionLog::RefuseCompaction() const {
   if (!failure().ok()) return FailingChange(FileChange::Kind::kOther, failure());
   if (!IsInterrupted()) return std::nullopt;
-  return FailingChange(
-      FileChange::Kind::kOther,
-      MakeError(v1::OUT_OF_RESOURCES,
-                absl::StrCat(directory(),
-                             ": an earlier change of the files is not finished. "
-                             "The broker needs disk space or file descriptors for it")));
+  return FailingChange(FileChange::Kind::kOther,
+                       MakeError(v1::OUT_OF_RESOURCES, directory(),
+                                 ": an earlier change of the files is not finished. "
+                                 "The broker needs disk space or file descriptors for it"));
 }
 
 FileChange PartitionLog::BeginCompactionStore(const CompactionState& state) {

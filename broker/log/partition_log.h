@@ -16,25 +16,25 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/journal/journal.h"
-#include "broker/journal/journaled_records.h"
+#include "broker/journal/recovered_journal.h"
+#include "broker/log/changes/durability_tracker.h"
 #include "broker/log/changes/file_change.h"
 #include "broker/log/changes/log_config.h"
-#include "broker/log/changes/log_durability.h"
 #include "broker/log/changes/log_files.h"
 #include "broker/log/changes/log_loader.h"
 #include "broker/log/changes/log_maintenance.h"
 #include "broker/log/changes/log_sync.h"
 #include "broker/log/changes/log_truncation.h"
-#include "broker/log/derived/derived_state.h"
+#include "broker/log/checkpoints/compaction_state.h"
+#include "broker/log/derived/derived_log_state.h"
 #include "broker/log/derived/epoch_cache.h"
 #include "broker/log/derived/producer_state.h"
 #include "broker/log/derived/transaction_index.h"
 #include "broker/log/log_reader.h"
-#include "broker/log/log_tail.h"
+#include "broker/log/log_tail_cache.h"
 #include "broker/log/segments/closed_segment.h"
 #include "broker/log/segments/log_damage.h"
 #include "broker/log/segments/segment.h"
-#include "broker/log/small_files/compaction_state.h"
 #include "common/base/buffer/buffer.h"
 #include "common/base/fs/file_system.h"
 #include "common/base/types/ids.h"
@@ -80,14 +80,14 @@ class PartitionLog {
     Offset committed;
     // True if the previous process has closed this log, or if CreateFiles() has just created it.
     bool clean_stop = false;
-    // See LoadOptions for these four fields.
+    // The next four fields control the recovery of the log; LoadOptions explains them.
     bool no_torn_writes = false;
     std::string quarantine_directory;
     std::optional<Offset> bucket_end;
     std::function<void(const RecoveryProgress&)> progress;
-    // Memory for the batches that this process appends as the leader; see LogTail. Must outlive the
-    // log. nullptr: the log keeps no batches in memory.
-    TailBudget* tail_budget = nullptr;
+    // Memory for the batches that this process appends as the leader; see LogTailCache. Must
+    // outlive the log. nullptr: the log keeps no batches in memory.
+    TailCacheBudget* tail_budget = nullptr;
     // The journal of the data directory, and the id of this log in the journal. nullptr: every sync
     // writes the segments.
     std::shared_ptr<journal::Journal> journal;
@@ -95,7 +95,7 @@ class PartitionLog {
     // The records of this log in the journal of the previous process; nullptr if there are none.
     // Open() appends those that the segments have lost, and syncs the segments. Must exist during
     // Open().
-    const journal::JournaledRecords::Log* journaled = nullptr;
+    const journal::RecoveredJournal::Log* journaled = nullptr;
   };
 
   // Creates the files of an empty log in a directory that has none. They are durable after the
@@ -115,8 +115,8 @@ class PartitionLog {
                                                             OpenOptions options);
 
   const std::string& directory() const { return files_.directory; }
-  // The log start and log end offsets. They already include a truncation or a reset that could not
-  // be finished because the disk was full.
+  // The log start and log end offsets. A truncation or a reset that a full disk has interrupted
+  // counts as if it had completed.
   Offset log_start() const { return files_.log_start(); }
   Offset log_end() const { return files_.log_end(); }
   // The base offset of the batch that contains log_start(). It is log_start() if there is no such
@@ -125,8 +125,8 @@ class PartitionLog {
   // The segments have all records below this offset durably. This value can be stored in
   // `recovery-points`.
   Offset synced_offset() const { return durability_.synced(); }
-  // The next process has all records below this offset, even after a power loss: they are in synced
-  // segments or in the journal. They can be acknowledged.
+  // All records below this offset survive a crash or a power loss: they are in synced segments or
+  // in the journal. They can be acknowledged.
   Offset recoverable_offset() const { return durability_.recoverable(); }
   // The leader epoch of the last record, even if retention has deleted that record. -1 if it is not
   // known.
@@ -136,11 +136,11 @@ class PartitionLog {
   const TransactionIndex& transactions() const { return files_.derived->transactions(); }
   // A restart rebuilds the producers and the transactions from the batches after this offset.
   Offset producers_stored_through() const { return files_.derived->stored_through(); }
-  // See ProducerState::Expire().
+  // Removes the expired producers that have no open transaction, and returns their number.
   size_t ExpireProducers(const ProducerState::Expiry& expiry) {
     return files_.derived->ExpireProducers(expiry);
   }
-  // See TransactionIndex::MarkCommitted().
+  // Reports the high watermark, so that the transaction index can forget old markers.
   void MarkCommitted(Offset high_watermark) { files_.derived->MarkCommitted(high_watermark); }
   uint64_t size_bytes() const;
   // Returns the size of the segments that begin at `offset` or later.
@@ -176,15 +176,15 @@ class PartitionLog {
 
   // Checks the sequence numbers of a batch (KIP-98). Call this before checking the minimum ISR,
   // because a duplicate must be acknowledged whatever the ISR is.
-  Classification Classify(const BatchHeader& header) const { return producers().Classify(header); }
+  SequenceCheck Classify(const BatchHeader& header) const { return producers().Classify(header); }
 
-  // The methods that append wait for the disk if they must start a new segment or finish another
-  // change first. To avoid that, call one of these two before, with the same `now`. If they return
-  // false or nullopt, they have requested the change: finish it, and try again. An append must not
-  // begin while a change runs for which they return false or nullopt.
+  // PrepareLeaderAppend() and PrepareFollowerAppend() check that an append with the same `now` will
+  // not block on a FileChange, such as a roll. If it would, they request that change and return
+  // false or nullopt. Finish the change, and try again. Never append while such a change is
+  // running.
   bool PrepareLeaderAppend(const BatchHeader& header, size_t bytes, WallTime now);
-  // Returns how many bytes at the beginning of `run` can be appended; these are whole batches. See
-  // ExpectRemovedTombstones() for `tombstones_removed_below`.
+  // Returns how many bytes of whole batches can be appended from the start of `run`, the leader's
+  // batches. See ExpectRemovedTombstones() for `tombstones_removed_below`.
   std::optional<size_t> PrepareFollowerAppend(const Buffer& run, Offset tombstones_removed_below,
                                               WallTime now);
 
@@ -219,9 +219,11 @@ class PartitionLog {
   absl::StatusOr<std::optional<TimestampedOffset>> FindTimestamp(int64_t timestamp_ms,
                                                                  Offset limit) const;
 
-  // The following methods do the same in steps, of which only those of LogReader wait for the disk.
+  // The following methods split Read() and FindTimestamp() into steps. Only the LogReader waits for
+  // the disk.
   //
-  // Like Read(), but returns nullopt if the records must be read from the files.
+  // Reads batches like Read(), but only from memory. Returns nullopt if the records must be read
+  // from the files.
   absl::StatusOr<std::optional<LogRead>> ReadFromMemory(Offset from, size_t max_bytes,
                                                         Offset limit) const;
   // Return a reader for LogReader::Read() or LogReader::FindTimestamp(), which must be called with
@@ -260,7 +262,7 @@ class PartitionLog {
   FileChange BeginReset(Offset offset, ProducerState::Producers producers,
                         std::optional<LeaderEpoch> epoch_before = std::nullopt);
 
-  // True while a change of the kind kTruncation is unfinished.
+  // True while a truncation or a reset is unfinished.
   bool is_truncating() const { return running_ == FileChange::Kind::kTruncation; }
   // True if a full disk has interrupted a truncation, a reset or a replacement of segments. The
   // next maintenance continues it. Until then, the log takes no records and no other changes.
@@ -275,7 +277,7 @@ class PartitionLog {
   // backwards. Segments that lie completely below it are deleted; if that includes the newest one,
   // a new segment is started first.
   void RemoveBefore(Offset offset);
-  // Returns the offset for RemoveBefore() that the retention settings require; see segment_ages.h.
+  // Returns the log start offset that the retention settings require; see segment_ages.h.
   Offset RetentionStart(WallTime now, Offset high_watermark) const;
   // Starts a new segment if the newest one has reached the age `segment.ms`, and returns true then.
   // Call this regularly, so that it also happens in partitions without new records.
@@ -300,12 +302,13 @@ class PartitionLog {
   bool NeedsMaintenance() const {
     return failure().ok() && (IsInterrupted() || maintenance_.IsDue());
   }
-  // Returns true if one of these changes moves the log start.
+  // Returns true if a requested maintenance change moves the log start.
   bool IsLogStartDue() const { return maintenance_.IsLogStartDue(); }
   // Returns true if a change waits until the records are synced in their segments.
   bool AwaitsSegmentSync() const { return maintenance_.AwaitsSync(); }
   std::optional<FileChange> BeginMaintenance();
-  // Like BeginMaintenance(), but returns only a change that appends need.
+  // Returns the next maintenance change that appends wait for, such as a roll; nullopt if there is
+  // none.
   std::optional<FileChange> BeginForAppends();
   // Makes all requested changes, and the syncs that they need. Waits for the disk.
   absl::Status MaintainNow();
@@ -313,8 +316,9 @@ class PartitionLog {
   // --- Compaction; CompactionPass does the work ---
 
   const CompactionState& compaction() const { return files_.compaction; }
-  // Tombstones below this offset may be missing. A reader that was below it before it increased may
-  // miss the deletion of keys. It exceeds the log end while a follower copies a compacted log.
+  // Tombstones below this offset may be missing. If this offset moves past a reader's position, the
+  // reader may miss the deletion of keys. The offset exceeds the log end while a follower copies a
+  // compacted log.
   Offset tombstones_removed_below() const {
     return std::max(compaction().tombstones_removed_below, storing_removed_below_);
   }
@@ -326,17 +330,17 @@ class PartitionLog {
 
   // The following changes fail while IsInterrupted().
   //
-  // Stores the state durably.
+  // Stores the compaction state durably.
   FileChange BeginCompactionStore(const CompactionState& state);
-  // Creates a temporary segment in place of an earlier one, and puts it into `*created`. The caller
-  // fills and syncs it on any thread.
+  // Creates a temporary segment for compaction in `*created`, and discards any earlier temporary
+  // segment. The caller fills and syncs the new segment on any thread.
   FileChange BeginReplacementCreation(Offset base,
                                       std::shared_ptr<std::unique_ptr<Segment>> created);
   // Replaces the segments that have the offsets of `replacement`. They must lie below
   // compaction().end. If the disk is full, the log refuses reads of these offsets until it could
   // finish the replacement. Other disk errors may set failure().
   FileChange BeginReplacement(std::unique_ptr<Segment> replacement);
-  // Deletes the files of a temporary segment that has not replaced any.
+  // Deletes the files of the temporary segment of an abandoned compaction.
   FileChange BeginReplacementDiscard();
 
   // --- Durability ---
@@ -365,14 +369,13 @@ class PartitionLog {
   // all records durable in their segments, because the journal will not have them any more.
   FileChange::Work PrepareRemoval(bool must_sync);
 
-  // Writes the indexes, the leader epochs and the producers, and syncs everything. This is the
-  // log's part of a clean stop. No sync or change may be running. Afterwards only getters may be
-  // called.
+  // Writes the indexes, the leader epochs and the producers, and syncs everything. Call it during a
+  // clean shutdown. No sync or change may be running. Afterwards only getters may be called.
   absl::Status Close();
   // Returns true if Close() has to sync, because the log has changed since a clean stop.
   bool CloseNeedsSync() const { return durability_.has_changed() || NeedsSync(); }
-  // The same as Close(), in two steps that do not sync, so that many logs can share their syncs.
-  // BeginClose() returns the changed files. Call File::WriteBack() for each, then
+  // These methods close the log in two steps that do not sync, so that many logs can share their
+  // syncs. BeginClose() returns the changed files. Call File::WriteBack() for each, then
   // FileSystem::SyncAll(), then FinishClose(), and then SyncAll() again. After an error, the log is
   // not closed cleanly, and the next step must not be called.
   absl::StatusOr<std::vector<std::shared_ptr<File>>> BeginClose();
@@ -384,10 +387,11 @@ class PartitionLog {
   absl::Status Load(const OpenOptions& options);
   // Appends the journaled records that the segments do not have, and makes the log durable without
   // the journal.
-  absl::Status ApplyJournal(const journal::JournaledRecords::Log& journaled, bool accepts_loss);
-  // Removes kKeptRecordsFile after ApplyJournal() has appended its records. If a gap has prevented
-  // this for some of them, moves the file to `quarantine_directory` instead.
-  absl::Status RemoveAppliedRecords(const journal::JournaledRecords::Log& kept,
+  absl::Status ApplyJournal(const journal::RecoveredJournal::Log& journaled, bool accepts_loss);
+  // Deletes the file with saved journal records after they have been appended to the log. If an
+  // offset gap kept some records from being appended, moves the file to `quarantine_directory`
+  // instead.
+  absl::Status RemoveAppliedRecords(const journal::RecoveredJournal::Log& kept,
                                     const std::string& quarantine_directory);
   void FindKnownDamage();
   Segment& active() const { return files_.active(); }
@@ -400,15 +404,15 @@ class PartitionLog {
   // through `header`.
   bool HasRoomFor(const BatchHeader& first, const BatchHeader& header, size_t bytes,
                   WallTime now) const;
-  // Returns true if the batch needs a new segment, and requests one then.
+  // Requests a roll if the batch needs a new segment. Returns true in that case.
   bool RequestRollFor(const BatchHeader& header, size_t bytes, WallTime now);
-  // Makes the changes that appends have requested. Waits for the disk.
+  // Runs the file changes that must precede an append, such as a roll. Waits for the disk.
   absl::Status PrepareAppendNow();
   absl::Status AppendToActive(const Buffer& bytes, std::span<const BatchHeader> headers,
                               WallTime now);
   absl::Status CheckFollows(std::span<const PlacedBatch> batches) const;
-  // Returns OK if the log may be changed. If IsInterrupted(), waits for the disk to finish that
-  // first.
+  // Returns OK if the log may be changed. First completes an interrupted file change, which blocks
+  // on disk I/O.
   absl::Status CheckWritable();
   absl::Status CheckReadable(Offset from) const;
 
@@ -417,21 +421,24 @@ class PartitionLog {
   FileChange BeginCut(absl::AnyInvocable<absl::Status(LogTruncation&)> work);
   FileChange BeginSwap(Offset base, Offset end);
   FileChange ContinueInterrupted();
-  // Returns a change that only fails, if the log cannot be compacted now.
+  // Returns nullopt if the log can be compacted now. Otherwise returns a FileChange that fails with
+  // the reason.
   std::optional<FileChange> RefuseCompaction() const;
   // Writes the indexes of a changed log and marks everything that Close() has to sync.
   absl::Status FlushForClose();
 
   LogFiles files_;
-  LogTail tail_;
-  LogDurability durability_;
-  // Mutable, because reads are const but can find a wrong index.
+  LogTailCache tail_;
+  DurabilityTracker durability_;
+  // The pending maintenance work. It is mutable because const reads can request the repair of an
+  // index.
   mutable LogMaintenance maintenance_;
   // The kind of the unfinished change, if there is one.
   std::optional<FileChange::Kind> running_;
-  // True while that change replaces segments.
+  // True while the running FileChange replaces segments.
   bool is_replacing_ = false;
-  // The tombstones_removed_below that a running change stores for compaction.
+  // The new value of tombstones_removed_below() while compaction is writing it to disk; otherwise
+  // 0.
   Offset storing_removed_below_;
   uint64_t bytes_cut_ = 0;
   std::optional<LogDamage> known_damage_;

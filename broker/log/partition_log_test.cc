@@ -12,10 +12,10 @@
 #include <utility>
 #include <vector>
 
+#include "broker/log/checkpoints/clean_stop.h"
+#include "broker/log/checkpoints/offset_checkpoint.h"
+#include "broker/log/checkpoints/partition_file.h"
 #include "broker/log/segments/segment.h"
-#include "broker/log/small_files/clean_stop.h"
-#include "broker/log/small_files/offset_checkpoint.h"
-#include "broker/log/small_files/partition_file.h"
 #include "broker/log/testing/blocking_changes.h"
 #include "broker/log/testing/fault_file_system.h"
 #include "broker/log/testing/log_testing.h"
@@ -50,7 +50,7 @@ BatchSpec Produced(int64_t producer, int32_t sequence, int records = 1, int16_t 
   return spec;
 }
 
-Classification::Kind Kind(const PartitionLog& log, const BatchSpec& spec) {
+SequenceCheck::Kind Kind(const PartitionLog& log, const BatchSpec& spec) {
   return log.Classify(HeaderOf(MakeBatch(spec))).kind;
 }
 
@@ -68,14 +68,14 @@ TEST(PartitionLogTest, R31FiveResentBatchesGetTheirFirstOffsets) {
   }
   EXPECT_EQ(log->log_end(), end);
   // The batch is older than the last five, or has another size, so it is not an exact repetition.
-  EXPECT_EQ(Kind(*log, Produced(7, 0, 2)), Classification::Kind::kOutOfOrder);
-  EXPECT_EQ(Kind(*log, Produced(7, 10, 1)), Classification::Kind::kOutOfOrder);
+  EXPECT_EQ(Kind(*log, Produced(7, 0, 2)), SequenceCheck::Kind::kOutOfOrder);
+  EXPECT_EQ(Kind(*log, Produced(7, 10, 1)), SequenceCheck::Kind::kOutOfOrder);
 }
 
 TEST(PartitionLogTest, R31Classification) {
   FaultFileSystem fs(2);
   auto log = Open(fs, SmallSegments());
-  using K = Classification::Kind;
+  using K = SequenceCheck::Kind;
   EXPECT_EQ(Kind(*log, BatchSpec()), K::kNew);
   EXPECT_EQ(Kind(*log, Produced(7, 1)), K::kUnknownProducer);
   Append(*log, Produced(7, 0, 3, 1));
@@ -100,9 +100,9 @@ TEST(PartitionLogTest, R31SequencesWrap) {
   BatchSpec spec = Produced(7, INT32_MAX - 1, 3);
   const Buffer batch = PatchBatch(MakeBatch(spec), Offset(0), LeaderEpoch(1));
   ASSERT_TRUE(log->AppendAsFollower(batch, *CheckBatchRun(batch), kNow).ok());
-  EXPECT_EQ(Kind(*log, Produced(7, 1)), Classification::Kind::kNew);
-  EXPECT_EQ(Kind(*log, Produced(7, 0)), Classification::Kind::kOutOfOrder);
-  EXPECT_EQ(Kind(*log, spec), Classification::Kind::kDuplicate);
+  EXPECT_EQ(Kind(*log, Produced(7, 1)), SequenceCheck::Kind::kNew);
+  EXPECT_EQ(Kind(*log, Produced(7, 0)), SequenceCheck::Kind::kOutOfOrder);
+  EXPECT_EQ(Kind(*log, spec), SequenceCheck::Kind::kDuplicate);
 }
 
 TEST(PartitionLogTest, R32ProducersSurviveRestartTruncationAndRetention) {
@@ -115,23 +115,23 @@ TEST(PartitionLogTest, R32ProducersSurviveRestartTruncationAndRetention) {
   log = Open(fs, config);
   EXPECT_EQ(log->producers().producers(), producers) << "by scan";
   ASSERT_TRUE(TruncateNow(*log, Offset(9)).ok());
-  EXPECT_EQ(Kind(*log, Produced(7, 4)), Classification::Kind::kDuplicate) << "replayed";
-  EXPECT_EQ(Kind(*log, Produced(7, 9)), Classification::Kind::kNew);
-  EXPECT_EQ(Kind(*log, Produced(8, 0)), Classification::Kind::kNew);
+  EXPECT_EQ(Kind(*log, Produced(7, 4)), SequenceCheck::Kind::kDuplicate) << "replayed";
+  EXPECT_EQ(Kind(*log, Produced(7, 9)), SequenceCheck::Kind::kNew);
+  EXPECT_EQ(Kind(*log, Produced(8, 0)), SequenceCheck::Kind::kNew);
   Append(*log, Produced(7, 9));
   for (int i = 0; i < 60; ++i) Append(*log, Produced(8, i));
   ASSERT_TRUE(log->SyncNow().ok());
   ASSERT_TRUE(RemoveBeforeNow(*log, log->log_end()).ok());
   EXPECT_EQ(log->log_start(), log->log_end());
-  EXPECT_EQ(Kind(*log, Produced(7, 9)), Classification::Kind::kDuplicate);
+  EXPECT_EQ(Kind(*log, Produced(7, 9)), SequenceCheck::Kind::kDuplicate);
   for (const bool clean : {false, true}) {
     if (clean) {
       ASSERT_TRUE(log->Close().ok());
     }
     const Offset recovery_point = log->synced_offset();
     log = Open(fs, config, recovery_point, clean);
-    EXPECT_EQ(Kind(*log, Produced(7, 9)), Classification::Kind::kDuplicate);
-    EXPECT_EQ(Kind(*log, Produced(8, 58)), Classification::Kind::kDuplicate);
+    EXPECT_EQ(Kind(*log, Produced(7, 9)), SequenceCheck::Kind::kDuplicate);
+    EXPECT_EQ(Kind(*log, Produced(8, 58)), SequenceCheck::Kind::kDuplicate);
   }
 }
 
@@ -149,8 +149,8 @@ TEST(PartitionLogTest, R32ATruncatedBatchIsNoDuplicateAfterARestart) {
   for (int i = 0; i < 9; ++i) Append(*log, Produced(8, i));
   Append(*log, Produced(7, 0, 5));
   log = Open(fs, config);
-  EXPECT_EQ(Kind(*log, Produced(7, 0, 5)), Classification::Kind::kDuplicate);
-  EXPECT_EQ(Kind(*log, Produced(7, 5)), Classification::Kind::kNew) << "it is in no log any more";
+  EXPECT_EQ(Kind(*log, Produced(7, 0, 5)), SequenceCheck::Kind::kDuplicate);
+  EXPECT_EQ(Kind(*log, Produced(7, 5)), SequenceCheck::Kind::kNew) << "it is in no log any more";
 }
 
 TEST(PartitionLogTest, ManyProducersAreBounded) {
@@ -429,7 +429,7 @@ TEST(PartitionLogTest, ACheckpointWaitsForTheSyncOfItsBatchesWhileAppendsGoOn) {
   ASSERT_TRUE(change);
   Append(*log, {.producer_id = 7});
   ASSERT_TRUE(change->RunNow().ok());
-  DerivedState stored(fs, kDirectory);
+  DerivedLogState stored(fs, kDirectory);
   ASSERT_TRUE(stored.Load(Offset(0), log->log_end()).ok());
   EXPECT_EQ(stored.incomplete_from(), log->synced_offset());
   EXPECT_TRUE(stored.producers().producers().empty());
@@ -510,7 +510,7 @@ TEST(PartitionLogTest, ALogThatIsClosedInTwoStepsNeedsOnlyTheSyncsOfTheDisk) {
   log = Open(fs, SmallSegments(), end, /*clean_stop=*/true);
   EXPECT_EQ(log->log_end(), end);
   EXPECT_EQ(Kind(*log, Produced(7, static_cast<int>(end.value()) - 1)),
-            Classification::Kind::kDuplicate);
+            SequenceCheck::Kind::kDuplicate);
   EXPECT_FALSE(log->CloseNeedsSync());
 }
 
@@ -619,14 +619,14 @@ TEST(PartitionLogTest, SyncsRunDuringAppendsTruncationsAndReads) {
     ASSERT_TRUE(sync.ok());
     const Offset before = log.synced_offset();
     absl::Status result;
-    std::thread worker([&] { result = sync->Run(); });
+    std::thread io_thread([&] { result = sync->Run(); });
     for (int i = 0; i < 20; ++i) Append(log, {}, LeaderEpoch(round));
     const bool cut = round % 3 == 0;
     if (cut) {
       ASSERT_TRUE(TruncateNow(log, log.log_end() - 5).ok());
     }
     EXPECT_TRUE(log.Read(log.log_start(), 1 << 20, log.log_end()).ok());
-    worker.join();
+    io_thread.join();
     ASSERT_TRUE(log.FinishSync(*sync, result).ok());
     EXPECT_EQ(log.synced_offset(), cut ? before : sync->covers());
   }

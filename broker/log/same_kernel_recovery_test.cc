@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
+#include "broker/log/checkpoints/known_damage.h"
 #include "broker/log/partition_log.h"
 #include "broker/log/segments/log_damage.h"
-#include "broker/log/small_files/known_damage.h"
 #include "broker/log/testing/blocking_changes.h"
 #include "broker/log/testing/filled_log.h"
 #include "broker/log/testing/log_testing.h"

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "broker/partition/replica/partition_table.h"
+#include "broker/partition/replica/partition_hash_map.h"
 #include "common/base/types/time.h"
 #include "common/data/metadata/partition.h"
 
@@ -19,11 +19,11 @@ class ReplicaDeadlines {
   void Add(const PartitionId& id, MonotonicTime deadline);
   // Removes the deadlines up to `now`, and returns the ids of their replicas in ascending order.
   std::vector<PartitionId> TakeDue(MonotonicTime now);
-  // Returns Never() if there is no deadline.
+  // Returns the earliest deadline of all replicas; Never() if there is no deadline.
   MonotonicTime Earliest() const;
 
  private:
-  PartitionTable<MonotonicTime> by_id_;
+  PartitionHashMap<MonotonicTime> by_id_;
   std::set<std::pair<MonotonicTime, PartitionId>> by_time_;
 };
 

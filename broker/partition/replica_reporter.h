@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "broker/partition/disk/replica_report.h"
-#include "broker/partition/disk/set_aside_store.h"
-#include "broker/partition/replica/partition_states.h"
+#include "broker/partition/disk/truncated_record_store.h"
+#include "broker/partition/replica/local_partition_registry.h"
 #include "common/base/types/ids.h"
 #include "common/data/metadata/image.h"
 #include "common/data/metadata/shard_scope.h"
@@ -18,7 +18,7 @@ namespace conclave::broker {
 class ReplicaReporter {
  public:
   ReplicaReporter(const ShardScope& shard, const MetadataImage& image,
-                  const PartitionStates& partitions, const SetAsideStore& set_aside,
+                  const LocalPartitionRegistry& partitions, const TruncatedRecordStore& set_aside,
                   std::function<void(const ReplicaReport&)> on_change)
       : shard_(shard),
         image_(image),
@@ -28,9 +28,9 @@ class ReplicaReporter {
     current_.directory = shard.directory;
   }
 
-  // Call this after anything has changed that the report contains.
+  // Rebuilds the report for the controller. Call this after any reported state has changed.
   void Update();
-  // Also updates the report if the value has changed.
+  // Sets whether the disk is short of space, and updates the report if the value has changed.
   void SetShortOfSpace(bool is_short) {
     if (std::exchange(is_short_of_space_, is_short) != is_short) Update();
   }
@@ -42,8 +42,8 @@ class ReplicaReporter {
  private:
   const ShardScope shard_;
   const MetadataImage& image_;
-  const PartitionStates& partitions_;
-  const SetAsideStore& set_aside_;
+  const LocalPartitionRegistry& partitions_;
+  const TruncatedRecordStore& set_aside_;
   const std::function<void(const ReplicaReport&)> on_change_;
   ReplicaReport current_;
   bool is_short_of_space_ = false;

@@ -7,7 +7,7 @@
 
 #include "broker/partition/disk/data_directory.h"
 #include "broker/partition/disk/shard_barrier.h"
-#include "broker/partition/lifecycle/directory_start.h"
+#include "broker/partition/lifecycle/directory_startup.h"
 
 namespace conclave::broker {
 
@@ -17,13 +17,14 @@ struct SharedDirectory {
       : data(std::move(opened)), start(data), barrier(shards) {}
 
   const std::shared_ptr<DataDirectory> data;
-  DirectoryStart start;
-  // See ReplicaSet::ReportProgress() for the steps.
+  DirectoryStartup start;
+  // Lets the shards wait until all of them have opened their logs, or have moved away the logs of
+  // purged topics.
   ShardBarrier barrier;
   // True if the broker may have run without this directory. Set before the shards are created.
   bool was_away = false;
-  // The partitions of this directory that had a log in another directory of the broker at its
-  // start, with that directory. Set before the shards are created.
+  // The partitions that had a log both here and in a second data directory when the broker started.
+  // Each entry has the id of the second directory. Set before the shards are created.
   std::set<std::pair<PartitionId, DirectoryId>> second_logs;
 };
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 
 namespace conclave::replication {
@@ -95,9 +94,9 @@ FollowerReplica::Next FollowerReplica::OnDivergence(FetchSession session, Leader
   if (cut == before && ours.epoch == log_.last_epoch() && ours.epoch == leader_end.epoch) {
     open_ = false;
     return Stopped{MakeError(v1::UNKNOWN_SERVER_ERROR,
-                             absl::StrCat("the leader reports that the logs differ after offset ",
-                                          leader_end.end.value(), " of epoch ",
-                                          leader_end.epoch.value(), ", but this log ends there"))};
+                             "the leader reports that the logs differ after offset ",
+                             leader_end.end.value(), " of epoch ", leader_end.epoch.value(),
+                             ", but this log ends there")};
   }
   open_ = false;
   log_.BeginTruncation(cut);

@@ -27,16 +27,17 @@ class FollowerLog {
   virtual EpochEnd EndOfEpoch(LeaderEpoch epoch) const = 0;
   // The first offset that clients can read. It is durable.
   virtual Offset log_start() const = 0;
-  // See v1::FollowerAck::kept_start_offset.
+  // Returns the offset from which this disk keeps all records, even uploaded ones. It has a value
+  // only while tiered storage is being disabled.
   virtual std::optional<Offset> kept_start() const { return std::nullopt; }
   // True if the log has lost records, so that the follower needs a full copy of the leader's log.
   virtual bool needs_full_copy() const = 0;
-  // True if the topic's flush policy counts records that are not synced yet. The follower then
-  // acknowledges its log end offset at once.
+  // True if the topic's flush policy allows committing records that are not synced yet. The
+  // follower then acknowledges its log end offset at once.
   virtual bool counts_unsynced() const = 0;
 
-  // These two only begin their work. FollowerReplica::OnTruncated() must be called when it has
-  // ended.
+  // BeginTruncation() and BeginReset() are asynchronous. FollowerReplica::OnTruncated() must be
+  // called when the operation has ended.
   //
   // Truncates the log to `end`. position().durable decreases, too, and increases again only after a
   // sync that began after the truncation.
@@ -50,7 +51,8 @@ class FollowerLog {
   // Moves the log start to `offset`, like the leader's. This happens later, when the records below
   // `offset` are durable.
   virtual void RemoveBefore(Offset offset) = 0;
-  // Stores durably that the next batches may lack tombstones below `offset`.
+  // Stores durably that the leader's compaction may have removed tombstones below `offset` from the
+  // batches that follow.
   virtual absl::Status ExpectRemovedTombstones(Offset offset) = 0;
   // Appends whole batches in the form in which the leader stores them. The first one must begin at
   // position().end.
@@ -89,9 +91,10 @@ class FollowerReplica {
     Buffer batches;
     Offset high_watermark;
     Offset log_start;
-    // The number of a leadership check that the follower must acknowledge; 0 if there is none.
+    // The sequence number of the leader's request to confirm its leadership. The follower returns
+    // it in its acknowledgement. 0 means no request.
     Round round{};
-    // See LeaderLog::tombstones_removed_below().
+    // The leader's compaction may have removed tombstones below this offset.
     Offset tombstones_removed_below{};
   };
   // Tells the caller that there is nothing to do next.
@@ -104,8 +107,8 @@ class FollowerReplica {
   struct Stopped {
     absl::Status why;
   };
-  // The follower needs a full copy, and the leader does not count on this log any more. The caller
-  // must replace it with a new log and a new FollowerReplica.
+  // The follower must replicate the whole partition again, and the leader no longer relies on the
+  // follower's log. The caller must create a new log and a new FollowerReplica.
   struct Replace {};
   // The session has ended, and the log is being truncated or reset. Call nothing before
   // OnTruncated(), and then start another session with Begin().
@@ -127,7 +130,8 @@ class FollowerReplica {
   };
   // Deletes all records and starts the log at the leader's first batch. If the follower has asked
   // for a full copy, changes nothing and returns Replace. If the leader lacks records that are
-  // committed here, only truncates the log, which sets them aside; the next session resets it.
+  // committed here, only truncates the log, which saves these records in `set-aside/`; the next
+  // session resets the log.
   Next OnBeginAt(FetchSession session, LeaderEpoch leader_epoch, const BeginAt& begin,
                  const v1::RememberedProducers& producers);
   Next OnRefused(FetchSession session, LeaderEpoch leader_epoch, const absl::Status& why);
@@ -142,10 +146,10 @@ class FollowerReplica {
     Offset log_start{};
     std::optional<Offset> kept_start{};
   };
-  // Returns the next acknowledgement, or nullopt if there is nothing new to report. These events
-  // cause one: a new session, a leadership check, a greater durable offset, and a change of either
-  // start offset. New records that are not synced cause one only if they count under the topic's
-  // flush policy, or if there are many of them.
+  // Returns the next acknowledgement, or nullopt if there is nothing new to report. An
+  // acknowledgement is due after a new session, a request to confirm the leader, a greater durable
+  // offset, and a change of either start offset. Unsynced records are acknowledged only if the
+  // topic's flush policy allows committing them, or if there are many of them.
   std::optional<Ack> TakeAck();
 
   LeaderEpoch leader_epoch() const { return leader_epoch_; }

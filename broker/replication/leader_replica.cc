@@ -47,11 +47,10 @@ void LeaderReplica::SetLagTimeMax(Duration time, MonotonicTime now) {
 
 absl::Status LeaderReplica::CheckAppendToAll() const {
   if (HasMinimumIsr()) return absl::OkStatus();
-  return MakeError(v1::NOT_ENOUGH_REPLICAS,
-                   absl::StrCat("the partition has ", state_.isr.size(),
-                                " in-sync replicas but needs ", min_isr_,
-                                " (min.insync.replicas); nothing was appended. 'conclave topic "
-                                "describe' shows which replicas are missing"));
+  return MakeError(v1::NOT_ENOUGH_REPLICAS, "the partition has ", state_.isr.size(),
+                   " in-sync replicas but needs ", min_isr_,
+                   " (min.insync.replicas); nothing was appended. 'conclave topic "
+                   "describe' shows which replicas are missing");
 }
 
 bool LeaderReplica::TryAcknowledgeEarly(Offset end) {
@@ -119,8 +118,8 @@ LeaderReplica::Answer LeaderReplica::Positioned(const Position& position, Monoto
   }
   const auto it = followers_.find(position.follower);
   if (it == followers_.end()) {
-    return MakeError(v1::INELIGIBLE_REPLICA, absl::StrCat("broker ", position.follower.value(),
-                                                          " is not a replica of the partition"));
+    return MakeError(v1::INELIGIBLE_REPLICA, "broker ", position.follower.value(),
+                     " is not a replica of the partition");
   }
   Follower& follower = it->second;
   if (position.broker_epoch < follower.broker_epoch ||
@@ -199,9 +198,8 @@ void LeaderReplica::TombstonesRemoved(Offset end) {
 
 LeaderReplica::Answer LeaderReplica::PrepareFullCopy(BrokerId broker, Follower& follower) const {
   if (Electable().contains(broker)) {
-    return MakeError(v1::INELIGIBLE_REPLICA,
-                     absl::StrCat("broker ", broker.value(),
-                                  " is in the ISR or the ELR, so it must not delete its log yet"));
+    return MakeError(v1::INELIGIBLE_REPLICA, "broker ", broker.value(),
+                     " is in the ISR or the ELR, so it must not delete its log yet");
   }
   return StartOver(follower);
 }
@@ -519,10 +517,10 @@ void LeaderReplica::ReleaseCommitted() {
 void LeaderReplica::FailIfUnderMinimum() {
   const int in_sync = static_cast<int>(state_.isr.size());
   if (in_sync >= min_isr_ || waiting_.empty()) return;
-  FailWaitingAppends(
-      MakeError(v1::NOT_ENOUGH_REPLICAS_AFTER_APPEND,
-                absl::StrCat("the records are in the log, but the in-sync replicas fell to ",
-                             in_sync, " of the ", min_isr_, " needed before they were committed")));
+  FailWaitingAppends(MakeError(v1::NOT_ENOUGH_REPLICAS_AFTER_APPEND,
+                               "the records are in the log, but the in-sync replicas fell to ",
+                               in_sync, " of the ", min_isr_,
+                               " needed before they were committed"));
 }
 
 bool LeaderReplica::IsCandidate(BrokerId broker, const Follower& follower) const {

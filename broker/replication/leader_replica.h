@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "broker/replication/join_attempt.h"
+#include "broker/replication/isr_join_attempt.h"
 #include "broker/replication/log_end_history.h"
 #include "broker/replication/types.h"
 #include "common/base/types/ids.h"
@@ -61,8 +61,8 @@ class LeaderReplica {
     // The effective minimum ISR: the smaller one of min.insync.replicas and the number of replicas.
     // Replicas that a reassignment is adding do not count.
     int min_isr = 1;
-    // The flush policy of the topic. Unsynced records count only if `state.flush_policy` is
-    // kReplicated, too.
+    // The flush policy of the topic. Unsynced records advance the high watermark only if both this
+    // and `state.flush_policy` are kReplicated.
     FlushPolicy flush_policy = FlushPolicy::kFsync;
     LogPosition log;
     // The high watermark that this replica knew as a follower, or the one from its checkpoint. Not
@@ -93,8 +93,8 @@ class LeaderReplica {
   // append that asks for acks=all.
   absl::Status CheckAppendToAll() const;
   // Returns true if an append with acks=1 that ends at `end` may be acknowledged now. It must wait
-  // for its commit during a move and before a handover, because the next leader may have only the
-  // committed records.
+  // for its commit during a reassignment and before a planned leader change, because the next
+  // leader may have only the committed records.
   bool TryAcknowledgeEarly(Offset end);
   void Appended(Offset end, MonotonicTime now);
   void Durable(Offset durable, MonotonicTime now);
@@ -106,9 +106,11 @@ class LeaderReplica {
 
   // --- Planned changes of the leader (docs/decisions/0062-planned-handovers.md) ---
 
-  // A preparation ends after this time, if the leader is still the same.
+  // The timeout of a planned leader change. After this time, appends with acks=1 stop waiting for
+  // their commit.
   static constexpr Duration kHandoverTime = Duration::Seconds(30);
-  // Stops early acknowledgements, as long as the ISR has its minimum size.
+  // Prepares a planned leader change: appends with acks=1 now wait for their commit, as long as the
+  // ISR has its minimum size.
   void PrepareHandover(MonotonicTime now) { handover_until_ = now + kHandoverTime; }
   // Returns true if all replicas in the ISR have every acknowledged record.
   bool IsReadyForHandover() const;
@@ -137,7 +139,8 @@ class LeaderReplica {
   // batch), and report its position again. The leader answers this if the follower's log ends
   // before the leader's log starts, if the two logs have no leader epoch in common, if the
   // follower has missed tombstones that are removed here, or if it needs a full copy. If the
-  // partition has a tier, `offset` is its end, and an empty follower gets this answer, too.
+  // partition has a tier, `offset` is the end of the tier, and an empty follower gets this answer,
+  // too.
   struct BeginAt {
     Offset offset;
   };
@@ -151,7 +154,8 @@ class LeaderReplica {
   // leader epoch are those of the follower's last Position, and that was answered with Agreed.
   void Acknowledged(BrokerId follower, BrokerEpoch broker_epoch, FetchSession session,
                     LeaderEpoch leader_epoch, LogPosition log, Round round, MonotonicTime now);
-  // Reports that data is reaching a follower, which cannot acknowledge it before it is complete.
+  // Reports that a follower is still receiving a message. The follower counts as active, although
+  // it cannot acknowledge the message yet.
   void Receiving(BrokerId follower, MonotonicTime now);
   // Stores the new, durable log start offset of a follower. Ignored unless the broker epoch, the
   // session and the leader epoch are those of the follower's last Position. Call this before
@@ -159,8 +163,9 @@ class LeaderReplica {
   void LogStartMoved(BrokerId follower, BrokerEpoch broker_epoch, FetchSession session,
                      LeaderEpoch leader_epoch, Offset log_start,
                      std::optional<Offset> kept_start = std::nullopt);
-  // Returns the last `kept_start` of each follower; nullopt if one has reported none in its
-  // session.
+  // Returns, for each follower, the offset from which its disk keeps all records while tiered
+  // storage is being disabled. Returns nullopt if any follower has not reported this offset in its
+  // fetch session.
   std::optional<std::vector<Offset>> KeptStartsOfFollowers() const;
   // Returns the smallest log start offset that the replicas in the ISR have reported, including
   // this one. Every replica that can become the leader from the ISR has deleted all records below
@@ -178,13 +183,13 @@ class LeaderReplica {
     FetchSession session;
     Offset next;
     Offset acknowledged;
-    // The last high watermark and the last leadership check that were sent to the follower.
+    // The last high watermark that was sent to the follower.
     Offset sent_high_watermark;
     Round sent_round;
   };
   std::optional<Feed> FeedOf(BrokerId follower) const;
-  // Reports what was sent to a follower: all batches up to `next`, a high watermark, and a
-  // leadership check.
+  // Reports what was sent to a follower: all batches up to `next`, a high watermark, and the number
+  // of the latest request to confirm this leader.
   void Sent(BrokerId follower, FetchSession session, Offset next, Offset high_watermark,
             Round round);
 
@@ -204,11 +209,12 @@ class LeaderReplica {
   // leader after the check had started, so no other leader existed at that time.
   Round BeginRound() { return ++round_; }
   Round round() const { return round_; }
-  // Returns the number of the latest leadership check that has succeeded.
+  // Returns the number of the latest leadership check in which all electable replicas have
+  // confirmed this leader.
   Round ConfirmedRound() const;
-  // Starts a leadership check, whose result WasFollowedSince() returns later. Does nothing if such
-  // a check is running, or if WasFollowedSince(since) is true already. Returns true if it has
-  // started a check.
+  // Starts a check that the followers still follow this leader. WasFollowedSince() later returns
+  // the result. Does nothing if such a check is running, or if WasFollowedSince(since) is true
+  // already. Returns true if it has started a check.
   bool RenewFollowing(MonotonicTime since, MonotonicTime now);
   // Returns true if this replica is known to have been the only leader at some time after `since`.
   // This is the case if RenewFollowing() has started a check at or after `since` and the check has
@@ -226,14 +232,12 @@ class LeaderReplica {
   // watermark, the leader proposes to the controller that kFsync takes effect.
   void SetFlushPolicy(FlushPolicy policy);
   void SetBrokers(std::map<BrokerId, BrokerInfo> brokers, MonotonicTime now);
-  // Results of a proposal. If the controller has accepted it, the new partition record shows that.
-  // If it was based on an old record or epoch, a newer record will arrive. In both cases there is
-  // nothing to report here.
-  //
-  // ProposalRefused: the controller will not accept the proposal as it is, for example because a
-  // broker is fenced or has registered again.
+  // Reports that the controller has refused the proposed ISR change, for example because a broker
+  // is fenced or has registered again. Do not call this if the proposal was based on an old
+  // partition record or epoch, because a newer record will arrive.
   void ProposalRefused(MonotonicTime now);
-  // The response was lost. The proposal may have been applied, or may still be applied.
+  // Reports that the controller's response to a proposed ISR change was lost. The proposal may have
+  // been applied, or may still be applied.
   void ProposalOutcomeUnknown(MonotonicTime now);
 
   void Tick(MonotonicTime now);
@@ -258,7 +262,7 @@ class LeaderReplica {
     // minimum and no follower is active.
     bool hand_over = false;
   };
-  // Returns a proposal to send to the controller, each one only once.
+  // Returns the next ISR change to send to the controller. Each proposal is returned only once.
   std::optional<Proposal> TakeProposal();
 
   struct Released {
@@ -280,7 +284,7 @@ class LeaderReplica {
   const std::vector<BrokerId>& isr() const { return state_.isr; }
   bool InIsr(BrokerId broker) const;
   // Returns true if the high watermark waits for this replica: it is in the ISR or in a proposed
-  // one, or is about to join; see JoinAttempt.
+  // one, or is about to join; see IsrJoinAttempt.
   bool IsAwaited(BrokerId broker) const;
   bool HasProposalInFlight() const { return proposed_.has_value(); }
 
@@ -301,19 +305,20 @@ class LeaderReplica {
     // copy resets it.
     Offset log_start;
     std::optional<Offset> kept_start;
-    // Set if the follower has begun with an empty log in this leader epoch. Since then, the leader
-    // has removed tombstones only below this offset.
+    // The offset below which compaction has removed tombstones since this follower started with an
+    // empty log. It is nullopt unless the follower started empty in this leader epoch.
     std::optional<Offset> tombstones_removed_since_empty;
     // The latest time at which the follower had all records.
     MonotonicTime current_at;
     // The time of the last acknowledgement, or of the last call of Receiving().
     std::optional<MonotonicTime> active_at;
-    JoinAttempt join;
+    IsrJoinAttempt join;
   };
 
   void ApplyRecord(const PartitionState& state, MonotonicTime now);
   Answer PrepareFullCopy(BrokerId broker, Follower& follower) const;
-  // Returns true if the follower may have a record whose tombstone it can no longer get from here.
+  // Returns true if compaction may have removed a tombstone that the follower still needs to delete
+  // an older record.
   bool HasMissedTombstones(const Follower& follower, Offset log_end) const;
   BeginAt StartOver(Follower& follower) const;
   bool IsReplica(BrokerId broker) const;
@@ -329,7 +334,8 @@ class LeaderReplica {
   void FailIfUnderMinimum();
   void FinishTimedRound();
   bool IsMoving() const { return !state_.added.empty() || state_.removes_replicas; }
-  // Returns true if only missing records can keep the follower out of the ISR.
+  // Returns true if the follower meets all conditions for joining the ISR, apart from being caught
+  // up.
   bool IsCandidate(BrokerId broker, const Follower& follower) const;
   bool IsJoining(BrokerId broker, const Follower& follower) const {
     return follower.join.is_awaited() && IsCandidate(broker, follower);
@@ -338,8 +344,8 @@ class LeaderReplica {
   void MaybeExpand(BrokerId broker);
   void MaybeExpandAny();
   void MaybeShrink(MonotonicTime now);
-  // Returns true if the topic's flush policy is kFsync, this is not in effect yet, and all
-  // conditions for it are met.
+  // Returns true if the leader may ask the controller to complete a pending switch of the flush
+  // policy to kFsync.
   bool CanReportSynced() const;
   void MaybeReportSynced();
   // Returns true if the ISR is below its minimum and no follower is active, although another
@@ -358,7 +364,7 @@ class LeaderReplica {
   LogPosition log_position_;
   const Offset epoch_start_;
   Offset high_watermark_;
-  // Records below this offset may have been acknowledged before their commit.
+  // The records below this offset may have been acknowledged before their commit.
   Offset acknowledged_early_ = epoch_start_;
   std::optional<MonotonicTime> handover_until_;
   LogEndHistory history_;
@@ -367,24 +373,27 @@ class LeaderReplica {
 
   // The proposed ISR, until the metadata shows the result.
   std::optional<std::set<BrokerId>> proposed_;
-  // True while a proposal with `synced` may still take effect. Unsynced records do not count then,
-  // even if the topic's flush policy has changed back to kReplicated.
+  // True while the controller may still apply a proposed switch to kFsync. Unsynced records do not
+  // advance the high watermark then, even if the topic's flush policy has changed back to
+  // kReplicated.
   bool proposed_synced_ = false;
   std::optional<Proposal> proposal_;
-  // True if an earlier attempt to send the proposal may still be applied. Its members count until
-  // the partition record has changed.
+  // True if an earlier attempt to send the proposal may still be applied. The proposed members stay
+  // in the maximal ISR until the partition record has changed.
   bool attempt_unknown_ = false;
-  // No proposal is made before this time. Set after a refusal, because the metadata of this broker
-  // may be out of date.
+  // The leader proposes no ISR change before this time. It backs off after the controller has
+  // refused a change, because the metadata of this broker may be out of date.
   MonotonicTime propose_not_before_;
   MonotonicTime next_check_;
   MonotonicTime last_seen_;
   std::optional<MonotonicTime> unfollowed_since_;
 
   Round round_;
-  // The number and the start time of the check that RenewFollowing() is running, and the start time
-  // of the last such check that has succeeded.
+  // The number and the start time of the running check that the followers still follow this leader;
+  // see RenewFollowing().
   std::optional<std::pair<Round, MonotonicTime>> timed_round_;
+  // The start time of the last check in which the followers confirmed this leader; see
+  // RenewFollowing().
   std::optional<MonotonicTime> followed_at_;
   std::multimap<Offset, AppendId> waiting_;
   std::vector<Released> released_;

@@ -8,10 +8,9 @@
 
 namespace conclave::replication {
 
-// Remembers when the leader's log had which log end offset. The leader uses it to find out since
-// when a follower has not been current. To limit its size, it keeps only a fixed number of steps
-// for the given time span. A follower may therefore look less current than it is, by at most one
-// step.
+// Remembers when the leader's log had which log end offset. The leader uses it to find out when a
+// follower was last caught up. To limit its size, it keeps only a fixed number of steps for the
+// given time span. A follower may therefore seem to lag more than it does, by at most one step.
 class LogEndHistory {
  public:
   // `span` is the time for which the history must be precise.
@@ -19,11 +18,11 @@ class LogEndHistory {
 
   void SetSpan(Duration span);
 
-  // Records a new log end offset. Neither offsets nor times may decrease.
+  // Adds a new log end offset. Neither offsets nor times may decrease.
   void Append(Offset end, MonotonicTime now);
 
-  // Returns the latest time (at most `now`) at which a replica that has all records below
-  // `position` had all records of the leader.
+  // Returns the last time, at most `now`, at which a follower with the log end offset `position`
+  // was fully caught up.
   MonotonicTime CurrentAt(Offset position, MonotonicTime now) const;
 
  private:
@@ -35,7 +34,8 @@ class LogEndHistory {
 
   Duration step_;
   Duration span_;
-  // The steps in ascending order. The first one also represents the time before it.
+  // The samples of the log end offset, oldest first. The first sample also covers all earlier
+  // times.
   std::deque<Step> steps_;
 };
 

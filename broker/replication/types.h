@@ -58,7 +58,8 @@ enum class FlushPolicy { kFsync, kReplicated };
 struct PartitionState {
   LeaderEpoch leader_epoch;
   PartitionEpoch partition_epoch;
-  // A future replica is in this list and in `added`, with the id from FutureIdOf().
+  // The assigned replicas. A future replica is in this list and in `added`, with the id from
+  // FutureIdOf().
   std::vector<BrokerId> replicas;
   std::vector<BrokerId> isr;
   // The replicas outside the ISR that the controller may elect: the eligible leader replicas

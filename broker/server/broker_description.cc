@@ -19,7 +19,7 @@ namespace {
 
 constexpr int kMaxTransactionsOfShard = 5;
 
-void AddTraffic(ReplicaSet& replicas, v1::DescribeBrokerResponse& response) {
+void AddTraffic(ReplicaManager& replicas, v1::DescribeBrokerResponse& response) {
   for (const auto& [topic, traffic] : replicas.traffic().All()) {
     v1::TrafficCounters& counters = *response.add_traffic();
     counters.set_topic(topic);
@@ -29,7 +29,7 @@ void AddTraffic(ReplicaSet& replicas, v1::DescribeBrokerResponse& response) {
   }
 }
 
-void AddFollowerFailures(const ReplicaSet& replicas, v1::DescribeBrokerResponse& response) {
+void AddFollowerFailures(const ReplicaManager& replicas, v1::DescribeBrokerResponse& response) {
   for (const auto& [id, why] : replicas.receiver().Failures()) {
     v1::FollowerFailure& failure = *response.add_follower_failures();
     failure.set_topic_id(id.topic.ToBytes());
@@ -40,7 +40,7 @@ void AddFollowerFailures(const ReplicaSet& replicas, v1::DescribeBrokerResponse&
 
 v1::DescribeBrokerResponse DescribeShard(Shard& shard, int directory,
                                          const v1::DescribeBrokerRequest& request) {
-  const ReplicaSet& replicas = shard.replicas();
+  const ReplicaManager& replicas = shard.replicas();
   const MonotonicTime now = shard.executor().clock().Now();
   v1::DescribeBrokerResponse response;
   for (const v1::OpenTransaction& open : shard.transactions().OpenTransactions()) {
@@ -48,7 +48,7 @@ v1::DescribeBrokerResponse DescribeShard(Shard& shard, int directory,
     if (listed == 0 || (listed < kMaxTransactionsOfShard && !open.delay().empty()))
       *response.add_transactions() = open;
   }
-  for (const auto& [leader, why] : replicas.UnreachableLeaders()) {
+  for (const auto& [leader, why] : replicas.receiver().UnreachableLeaders()) {
     v1::UnreachableLeader& unreachable = *response.add_unreachable_leaders();
     unreachable.set_broker_id(leader.value());
     unreachable.set_error(std::string(why.message()));
@@ -76,9 +76,9 @@ v1::DescribeBrokerResponse DescribeShard(Shard& shard, int directory,
     log.set_topic_id(replica.id().topic.ToBytes());
     log.set_partition(replica.id().index.value());
     log.set_directory(directory);
-    log.set_appended_bytes(replica.appended_bytes());
-    log.set_sent_bytes(replica.sent_bytes());
-    log.set_is_future(replica.is_future());
+    log.set_appended_bytes(replica.traffic().appended_bytes);
+    log.set_sent_bytes(replica.traffic().sent_bytes);
+    log.set_is_future(replica.metadata().is_future);
     log.set_size_bytes(replica.log().size_bytes());
     log.set_log_start_offset(replica.reader().start().value());
     log.set_high_watermark(replica.high_watermark().value());
@@ -90,7 +90,7 @@ v1::DescribeBrokerResponse DescribeShard(Shard& shard, int directory,
 
 void AddDirectories(ShardSet& shards, const std::vector<int>& answers, bool with_stray_logs,
                     v1::DescribeBrokerResponse& response) {
-  for (ServedDirectory& directory : shards.directories()) {
+  for (DataDirectoryManager& directory : shards.directories()) {
     const int answered = answers[static_cast<size_t>(response.directories_size())];
     v1::DirectoryDescription& described = *response.add_directories() = directory.Describe();
     if (with_stray_logs && directory.stray_logs() != nullptr)
@@ -115,7 +115,7 @@ void DescribeBroker(ShardSet& shards, const v1::DescribeBrokerRequest& request,
   const auto answers = std::make_shared<std::vector<int>>(shards.directories().size());
   SurveyShards(
       shards, Duration::Seconds(1),
-      [=](ServedDirectory::Member& member, int directory, const ReportFinding& report) {
+      [=](DataDirectoryManager::Member& member, int directory, const ReportFinding& report) {
         Shard& shard = *member.shard;
         report([=, &member, condition = shard.CurrentCondition(),
                 part = DescribeShard(shard, directory, request)] {

@@ -20,7 +20,7 @@ namespace conclave::broker {
 void DescribeBroker(ShardSet& shards, const v1::DescribeBrokerRequest& request,
                     std::function<void(v1::DescribeBrokerResponse)> done);
 
-// Adds the durations of the requests that these statistics have counted.
+// Adds the latencies of produce requests from `statistics` to the response.
 void AddProduceDurations(const std::vector<std::shared_ptr<MethodStatistics>>& statistics,
                          v1::DescribeBrokerResponse& response);
 

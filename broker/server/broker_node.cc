@@ -3,32 +3,46 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <optional>
 #include <set>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "broker/server/broker_description.h"
-#include "broker/server/contact/traffic_survey.h"
+#include "broker/partition/leadership/contact_lease.h"
+#include "broker/partition/replica_manager.h"
+#include "broker/server/broker_admin_service.h"
 #include "broker/server/handover.h"
-#include "broker/server/links/link_service.h"
+#include "broker/server/link/link_service.h"
+#include "broker/server/liveness/traffic_survey.h"
+#include "broker/server/metrics/broker_metrics.h"
 #include "broker/server/metrics/bucket_metrics.h"
 #include "broker/server/metrics/link_metrics.h"
 #include "broker/server/services/cluster_metadata.h"
 #include "broker/server/services/metadata_permissions.h"
+#include "broker/server/shards/directory_setup.h"
 #include "common/base/bytes/utf8.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
 #include "common/data/config/cluster_settings.h"
+#include "common/data/config/endpoint.h"
 #include "common/data/config/topic_defaults.h"
+#include "common/data/metadata/broker.h"
+#include "common/data/metadata/delta.h"
+#include "common/data/metadata/history_mark.h"
 #include "common/data/metadata/image.h"
+#include "common/data/metadata/security_metadata.h"
+#include "common/data/metadata/topic.h"
 #include "common/network/rpc/admin_methods.h"
+#include "common/network/rpc/any_message.h"
 #include "common/network/rpc/client.h"
 #include "common/network/rpc/metadata_methods.h"
-#include "common/network/rpc/produce_payloads.h"
 #include "common/network/rpc/replication_payloads.h"
+#include "common/network/rpc/request_context.h"
+#include "common/network/rpc/responder.h"
 #include "common/node/probe/node_probe.h"
-#include "common/security/clients/client_listing.h"
 
 namespace conclave::broker {
 namespace {
@@ -46,27 +60,6 @@ std::vector<std::string> EndpointTexts(const std::vector<Endpoint>& endpoints) {
   std::vector<std::string> texts;
   for (const Endpoint& endpoint : endpoints) texts.push_back(ToString(endpoint));
   return texts;
-}
-
-// Returns NOT_READY until the broker has read the folder stray/ of each online directory. Otherwise
-// it would wrongly report that it has no stray logs.
-absl::Status CheckStrayLogsLoaded(ShardSet& shards) {
-  for (ServedDirectory& directory : shards.directories()) {
-    if (directory.stray_logs() != nullptr && !directory.stray_logs()->is_loaded())
-      return MakeError(v1::NOT_READY, "the broker has not read its stray logs yet; try again");
-  }
-  return absl::OkStatus();
-}
-
-// Implements security::VisibleTopicName.
-std::string NameIfVisible(const MetadataImage& image, Permissions& permissions,
-                          const security::ClientActivity::Topic& used) {
-  const auto id = used.is_id ? TopicId::FromBytes(used.key) : std::nullopt;
-  const Topic* topic = id ? image.FindVisibleTopic(*id) : image.FindTopic(used.key);
-  const bool is_visible =
-      topic != nullptr &&
-      permissions.Allows(v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_TOPIC, topic->name);
-  return is_visible ? topic->name : "";
 }
 
 // Returns Caller.broker_history.
@@ -164,7 +157,7 @@ BucketService::Environment BrokerNode::BucketEnvironment() const {
 std::unique_ptr<LinkService> BrokerNode::MakeLinkService() const {
   Executor& executor =
       environment_.link_executor != nullptr ? *environment_.link_executor : executor_;
-  std::vector<LoginFiles::Directory> directories;
+  std::vector<LinkLoginFiles::Directory> directories;
   for (const DirectorySetup& each : environment_.shards.directories) {
     if (each.id.ok()) directories.push_back({*each.fs, each.path, *each.shards.front().background});
   }
@@ -174,14 +167,14 @@ std::unique_ptr<LinkService> BrokerNode::MakeLinkService() const {
           .executor = executor,
           .transport = environment_.transport,
           .network = environment_.source_network,
-          .files = LoginFiles(std::move(directories), environment_.write_secret, executor),
+          .files = LinkLoginFiles(std::move(directories), environment_.write_secret, executor),
           .random = environment_.random.Fork("links"),
           .controllers = std::bind_front(&BrokerNode::CallerWithImage, this,
                                          kBackgroundAttemptTimeout, std::ref(executor))});
 }
 
 void BrokerNode::AddMetrics(MetricSamples& samples) const {
-  AddSessionMetrics(serving_, image().position().index, samples);
+  AddSessionMetrics(readiness_.is_serving(), image().position().index, samples);
   AddCoordinatorMemory(coordinator_memory_, samples);
   if (const auto report = bucket_.Report()) AddBucketMetrics(*report, samples);
   AddLinkMetrics(image().links(), links_->Report(), samples);
@@ -204,17 +197,17 @@ ShardSet::Events BrokerNode::ShardEvents() {
           .on_report = [this] { session_->SendHeartbeat(); },
           .on_unconfirmed =
               [this] {
-                contact_.unconfirmed = shards_.Unconfirmed();
-                UpdateServing();
+                readiness_.contact().unconfirmed = shards_.Unconfirmed();
+                readiness_.Update();
               },
           .on_fatal = [this](const absl::Status& why) { Fail(why); }};
 }
 
-ContactService::Events BrokerNode::ContactEvents() {
+LivenessService::Events BrokerNode::ContactEvents() {
   return {.on_lease =
               [this](const ContactLease& lease) {
                 shards_.PostToAll(
-                    [lease](ReplicaSet& replicas) { replicas.lease().SetContact(lease); });
+                    [lease](ReplicaManager& replicas) { replicas.lease().SetContact(lease); });
               },
           .measure = std::bind_front(MeasureTraffic, std::ref(shards_)),
           .on_confirmed = [this] { session_->SendHeartbeat(); }};
@@ -226,29 +219,21 @@ void BrokerNode::AddMethods(MethodTable& table) {
   SetMemoryLimits(config_);
   CHECK(&table.gate() == gate_.get()) << "the table must have the gate of the node";
   gate_->StartCountingClients();
-  AddAdminMethods(table);
+  forwarder_.AddMethods(table, std::bind_front(&BrokerAdminService::CheckCluster, &admin_));
+  admin_.AddMethods(table, *gate_);
   shards_.AddMethods(table, gate_);
   producer_ids_.AddMethods(table);
   bucket_.AddMethods(table);
   links_->AddMethods(table);
   AddProbeMethod(table, environment_.transport, executor_);
-  table.Unary(replication_methods::kPrepareHandover, executor_,
-              [this](const v1::PrepareHandoverRequest& request, const RequestContext&,
-                     Responder<v1::PrepareHandoverResponse> respond) {
-                if (absl::Status ours = CheckCluster(request.cluster_id()); !ours.ok())
-                  return respond(ours);
-                PrepareHandover(shards_, request,
-                                [respond](v1::PrepareHandoverResponse response) mutable {
-                                  respond(std::move(response));
-                                });
-              });
-  table.Unary(replication_methods::kRenewContact, executor_,
-              [this](const v1::RenewContactRequest& request, const RequestContext&,
-                     Responder<v1::RenewContactResponse> respond) {
-                if (absl::Status ours = CheckCluster(request.cluster_id()); !ours.ok())
-                  return respond(ours);
-                respond(contact_service_.Renew(request));
-              });
+  admin_.AddChecked(table, replication_methods::kPrepareHandover,
+                    [this](const auto& request, const auto&, auto respond) {
+                      PrepareHandover(shards_, request, respond);
+                    });
+  admin_.AddChecked(table, replication_methods::kRenewContact,
+                    [this](const auto& request, const auto&, auto respond) {
+                      respond(contact_service_.Renew(request));
+                    });
   table.Unary(metadata_methods::kGetMetadata, executor_,
               [this](const v1::GetMetadataRequest& request, const RequestContext& caller,
                      Responder<v1::GetMetadataResponse> respond) {
@@ -259,11 +244,13 @@ void BrokerNode::AddMethods(MethodTable& table) {
 absl::StatusOr<v1::GetMetadataResponse> BrokerNode::GetMetadata(
     const v1::GetMetadataRequest& request, const RequestContext& caller) {
   if (!has_caught_up_) {
-    return MakeError(v1::NOT_READY, "this broker has not received the metadata yet; " +
-                                        (fenced_reason_.empty() ? "try again" : fenced_reason_));
+    return MakeError(
+        v1::NOT_READY,
+        "this broker has not received the metadata yet; " +
+            (readiness_.fenced_reason().empty() ? "try again" : readiness_.fenced_reason()));
   }
-  v1::GetMetadataResponse response =
-      ClusterMetadata(image(), request, contact_, caller.listener, [&](const std::string& topic) {
+  v1::GetMetadataResponse response = ClusterMetadata(
+      image(), request, readiness_.contact(), caller.listener, [&](const std::string& topic) {
         return caller.guard->Allows(v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_TOPIC, topic);
       });
   const bool creates_unknown = request.allow_auto_creation() && auto_creates_topics_;
@@ -290,7 +277,7 @@ void BrokerNode::Start(const std::string& endpoint,
           .on_reply = [this](const v1::BrokerHeartbeatReply& reply) { OnHeartbeatReply(reply); },
           .on_refused = std::bind_front(&BrokerNode::OnRefused, this),
           .history = [this] { return shards_.history().ToProto(); },
-          .on_other_history = [this](const std::string& why) { OnOtherHistory(why); }},
+          .on_other_history = [this](const std::string& why) { readiness_.OnOtherHistory(why); }},
       *active_controller_, environment_.transport, executor_,
       environment_.random.Fork("controller session"));
   shards_.Start();
@@ -306,8 +293,8 @@ void BrokerNode::ReportProblems() {
   }
   const std::set<BrokerId> unreachable = unreachable_.Check(active, now);
   session_->SetUnreachable(unreachable);
-  contact_.misses_leaders = now > metadata_current_until_ && !unreachable.empty();
-  UpdateServing();
+  readiness_.contact().misses_leaders = now > metadata_current_until_ && !unreachable.empty();
+  readiness_.Update();
   executor_.PostAfter(Duration::Seconds(1), [this] { ReportProblems(); });
 }
 
@@ -351,14 +338,6 @@ void BrokerNode::Close(std::function<void(const absl::Status&)> done) {
   executor_.Post([this, done = std::move(done)] { shards_.Close(done); });
 }
 
-absl::Status BrokerNode::CheckCluster(const std::string& bytes) const {
-  if (bytes.empty() || bytes == cluster_id_.ToBytes()) return absl::OkStatus();
-  return MakeError(
-      v1::INCONSISTENT_CLUSTER_ID,
-      absl::StrCat("broker ", config_.broker_id.value(), " belongs to cluster ",
-                   cluster_id_.ToString(), ", but the request is for another cluster"));
-}
-
 void BrokerNode::CreateTopicsFor(v1::CreateTopicsRequest request, RequestContext client,
                                  const TopicAutoCreator::Done& done) {
   // The client does not wait for the result.
@@ -375,75 +354,13 @@ void BrokerNode::SetVoters(const std::vector<std::string>& voters) {
   forwarder_.controllers().SetLearned(voters);
 }
 
-void BrokerNode::AddAdminMethods(MethodTable& table) {
-  forwarder_.AddMethods(table, std::bind_front(&BrokerNode::CheckCluster, this));
-  produce_statistics_ = {table.StatisticsOf(produce_methods::kProduceWithPayloads.name),
-                         table.StatisticsOf(produce_methods::kProduceStreamWithPayloads.name)};
-  table.Unary(admin_methods::kDescribeBroker, executor_,
-              [this](const v1::DescribeBrokerRequest& request, const RequestContext& caller,
-                     Responder<v1::DescribeBrokerResponse> respond) {
-                DescribeSelf(request, *caller.guard, std::move(respond));
-              });
-  table.Unary(admin_methods::kListClients, executor_,
-              [this](const v1::ListClientsRequest& request, const RequestContext& caller,
-                     Responder<v1::ListClientsResponse> respond) {
-                if (absl::Status ours = CheckCluster(request.cluster_id()); !ours.ok())
-                  return respond(ours);
-                respond(security::ListClients(gate_->clients(), request, executor_.clock().Now(),
-                                              [&](const auto& topic) {
-                                                return NameIfVisible(image(), *caller.guard, topic);
-                                              }));
-              });
-  table.Unary(admin_methods::kDeleteStrayLog, executor_,
-              [this](const v1::DeleteStrayLogRequest& request, const RequestContext&,
-                     Responder<v1::DeleteStrayLogResponse> respond) {
-                if (absl::Status ours = CheckCluster(request.cluster_id()); !ours.ok())
-                  return respond(ours);
-                shards_.DeleteStrayLog(request, [respond](const absl::Status& deleted) mutable {
-                  deleted.ok() ? respond(v1::DeleteStrayLogResponse()) : respond(deleted);
-                });
-              });
-}
-
-void BrokerNode::DescribeSelf(const v1::DescribeBrokerRequest& request, Permissions& permissions,
-                              Responder<v1::DescribeBrokerResponse> respond) {
-  absl::Status allowed;
-  if (request.with_stray_logs())
-    allowed = permissions.Check(v1::ACL_OPERATION_ALTER, v1::RESOURCE_TYPE_CLUSTER, "");
-  if (allowed.ok()) {
-    allowed = permissions.Check(
-        request.with_settings() ? v1::ACL_OPERATION_DESCRIBE_CONFIGS : v1::ACL_OPERATION_DESCRIBE,
-        v1::RESOURCE_TYPE_CLUSTER, "");
-  }
-  if (allowed.ok()) allowed = CheckCluster(request.cluster_id());
-  if (allowed.ok() && request.with_stray_logs()) allowed = CheckStrayLogsLoaded(shards_);
-  if (!allowed.ok()) return respond(allowed);
-  const bool sees_state =
-      permissions.Allows(v1::ACL_OPERATION_DESCRIBE, v1::RESOURCE_TYPE_CLUSTER, "");
-  auto finish = [this, respond, sees_state, request](v1::DescribeBrokerResponse response) mutable {
-    response.set_broker_id(config_.broker_id.value());
-    if (sees_state && environment_.describe_security)
-      environment_.describe_security(*response.mutable_security());
-    if (sees_state && session_ != nullptr)
-      response.set_session_problem(ToValidUtf8(session_->problem()));
-    if (sees_state) *response.mutable_version() = shards_.DescribeVersion();
-    if (const auto report = sees_state ? bucket_.Report() : std::nullopt)
-      response.mutable_bucket()->MergeFrom(*report);
-    for (auto& report : links_->Report()) {
-      if (sees_state) *response.add_links() = std::move(report);
-    }
-    if (sees_state) coordinator_memory_.AddFindings(response);
-    if (sees_state && request.with_traffic()) AddProduceDurations(produce_statistics_, response);
-    AddConfiguration(config_, request.with_settings(), response);
-    if (request.with_settings()) AddDynamicSettings(image(), config_.broker_id, response);
-    respond(std::move(response));
-  };
-  if (sees_state) return DescribeBroker(shards_, request, finish);
-  // A client that may only read the settings gets only the paths of the directories.
-  v1::DescribeBrokerResponse paths;
-  for (const ServedDirectory& directory : shards_.directories())
-    paths.add_directories()->set_path(directory.Describe().path());
-  finish(std::move(paths));
+void BrokerNode::DescribeNode(v1::DescribeBrokerResponse& response) {
+  if (environment_.describe_security) environment_.describe_security(*response.mutable_security());
+  if (session_ != nullptr) response.set_session_problem(ToValidUtf8(session_->problem()));
+  *response.mutable_version() = shards_.DescribeVersion();
+  if (const auto report = bucket_.Report()) response.mutable_bucket()->MergeFrom(*report);
+  for (auto& report : links_->Report()) *response.add_links() = std::move(report);
+  coordinator_memory_.AddFindings(response);
 }
 
 void BrokerNode::OnRegistered() {
@@ -459,12 +376,6 @@ void BrokerNode::OnRefused(const absl::Status& why) {
   const bool lacks_cause =
       ErrorCodeOf(why) == v1::POLICY_VIOLATION && CauseOf(why) == v1::Error::CAUSE_UNSPECIFIED;
   Fail(lacks_cause ? WithCause(why, v1::Error::BROKER_DECOMMISSIONED) : why);
-}
-
-void BrokerNode::OnOtherHistory(const std::string& why) {
-  if (std::exchange(fenced_reason_, why) != why) LOG(ERROR) << why;
-  is_unfenced_ = false;
-  UpdateServing();
 }
 
 void BrokerNode::OnVoters() {
@@ -492,7 +403,7 @@ void BrokerNode::OnMetadata(const MetadataDelta& delta) {
   UpdateBrokerEpoch();
   // The reply makes the broker ready. It must not lead for a heartbeat interval and deny that.
   const Broker* self = image().FindBroker(config_.broker_id);
-  if (!is_unfenced_ && image_has_registration_ && self != nullptr && !self->fenced) {
+  if (!readiness_.is_unfenced() && image_has_registration_ && self != nullptr && !self->fenced) {
     session_->SendHeartbeat();
   }
 }
@@ -501,7 +412,7 @@ void BrokerNode::RenewLease() {
   const auto confirmed_at = confirmations_.Take(image().position().index);
   if (!confirmed_at) return;
   metadata_current_until_ = *confirmed_at + session_timeout_;
-  shards_.PostToAll([at = *confirmed_at, timeout = session_timeout_](ReplicaSet& replicas) {
+  shards_.PostToAll([at = *confirmed_at, timeout = session_timeout_](ReplicaManager& replicas) {
     replicas.lease().Renew(at, timeout);
   });
 }
@@ -549,15 +460,7 @@ void BrokerNode::UpdateBrokerEpoch() {
 void BrokerNode::OnHeartbeatReply(const v1::BrokerHeartbeatReply& reply) {
   forwarder_.controllers().SwitchTo(session_->endpoint());
   metadata_.SetActiveCommitIndex(LogIndex(reply.commit_index()));
-  if (reply.fenced() && reply.fenced_reason() != fenced_reason_) {
-    LOG(INFO) << "this broker is not active: " << reply.fenced_reason();
-  }
-  fenced_reason_ = reply.fenced_reason();
-  LOG_IF(INFO, !is_unfenced_ && !reply.fenced())
-      << "this broker is active: it is registered and not fenced";
-  is_unfenced_ = !reply.fenced();
-  contact_.misses_leaders = false;
-  UpdateServing();
+  readiness_.OnReply(reply.fenced(), reply.fenced_reason());
   session_timeout_ =
       Duration::Milliseconds(std::max(reply.session_timeout_ms(), kMinSessionTimeoutMs));
   confirmations_.Add(session_->answered_heartbeat_sent_at(), LogIndex(reply.commit_index()));
@@ -567,43 +470,6 @@ void BrokerNode::OnHeartbeatReply(const v1::BrokerHeartbeatReply& reply) {
   // metadata. So this broker switches to the controller that has just answered.
   if (!reply.suspicions().empty()) metadata_.SwitchTo(session_->endpoint());
   if (reply.may_stop() && shutdown_done_) std::exchange(shutdown_done_, nullptr)();
-}
-
-std::string BrokerNode::WhyCutOff() const {
-  if (!IsCutOff(image(), contact_)) return "";
-  if (!contact_.unconfirmed.empty()) {
-    return absl::StrCat("the broker does not serve ", contact_.unconfirmed.size(),
-                        " partitions, because neither the active controller nor all other replicas "
-                        "confirm that it still leads them");
-  }
-  return "the broker reaches neither the active controller nor all its leaders";
-}
-
-void BrokerNode::UpdateServing() {
-  const bool serving = is_unfenced_ && WhyCutOff().empty();
-  if (std::exchange(serving_, serving) != serving) environment_.on_serving(serving);
-}
-
-std::string BrokerNode::WhyNotReady(bool in_sync) const {
-  if (shutdown_done_) return "the broker is stopping";
-  if (!is_unfenced_) {
-    return fenced_reason_.empty() ? "the broker has no session with the active controller"
-                                  : "the controller fences the broker: " + fenced_reason_;
-  }
-  if (!serving_ || !in_sync) return WhyCutOff();
-  size_t missing = 0;
-  std::string first;
-  for (const PartitionId& id : image().PartitionsOn(config_.broker_id)) {
-    // A broker that receives a new replica is as ready as before.
-    const Partition& partition = *image().FindPartition(id);
-    if (partition.InIsr(config_.broker_id) || partition.IsBeingAdded(config_.broker_id)) continue;
-    // An operator may have deleted a topic because its partitions were lost.
-    if (partition.leader == kNoBroker && image().FindTopic(id.topic)->deletion) continue;
-    if (missing++ == 0)
-      first = absl::StrCat(image().FindTopic(id.topic)->name, "-", id.index.value());
-  }
-  if (missing == 0) return "";
-  return absl::StrCat(missing, " replicas of this broker are not in sync, such as ", first);
 }
 
 void BrokerNode::Fail(const absl::Status& why) {

@@ -46,10 +46,10 @@ class ControllerSession : private SessionStream::Handler {
     std::function<void(const v1::BrokerHeartbeatReply&)> on_reply;
     // Called when the controllers refuse this broker permanently. The process must end.
     std::function<void(const absl::Status&)> on_refused;
-    // Returns the newest metadata that the broker has applied.
+    // Returns the position of the newest metadata that the broker has applied.
     std::function<v1::HistoryMark()> history = [] { return v1::HistoryMark(); };
-    // Called with the reason when the controllers refuse the registration because they have another
-    // history. The session keeps trying.
+    // Called with the reason when the controllers refuse the registration because their metadata
+    // history diverges from the broker's. The session keeps trying.
     std::function<void(const std::string&)> on_other_history = [](const std::string&) {};
   };
 
@@ -63,13 +63,15 @@ class ControllerSession : private SessionStream::Handler {
 
   // Sends a heartbeat now, in addition to the regular ones. Does nothing while no stream is open.
   void SendHeartbeat();
-  // These methods change what all following heartbeats contain, and send one at once. SetReady()
-  // reports that the broker has recovered its logs and its producer state.
+  // Reports in all following heartbeats that the broker has recovered its logs and its producer
+  // state. Sends a heartbeat at once.
   void SetReady();
-  // Asks the controller to move the leadership of all partitions to other brokers.
+  // Asks the controller to move the leadership of all partitions to other brokers. Sends a
+  // heartbeat at once.
   void RequestShutdown();
 
-  // Sets the brokers that the following heartbeats report. Does not send a heartbeat.
+  // Sets the brokers that the following heartbeats report as unreachable. Does not send a
+  // heartbeat.
   void SetUnreachable(const std::set<BrokerId>& unreachable_brokers);
 
   // Returns the epoch of the current registration; nullopt if there is none.
@@ -104,7 +106,8 @@ class ControllerSession : private SessionStream::Handler {
 
   std::optional<BrokerEpoch> epoch_;
   bool was_registered_ = false;
-  // While this is true, further failures are not logged, so that they do not hide the reason.
+  // True if the controllers have refused the broker because of a diverging metadata history.
+  // Further failures are then not logged, so that they do not hide this cause.
   bool has_other_history_ = false;
   std::string endpoint_;
   // True if the controller has answered a heartbeat on the current stream.
@@ -121,7 +124,8 @@ class ControllerSession : private SessionStream::Handler {
   bool ready_ = false;
   bool wants_shutdown_ = false;
   std::set<BrokerId> unreachable_brokers_;
-  // The heartbeat interval in use. The silence limit of the controller may shorten it.
+  // The heartbeat interval in use. It may be shorter than configured if the controller has a short
+  // timeout for fencing silent brokers.
   Duration interval_ = options_.heartbeat_interval;
   TimerId heartbeat_timer_;
 };

@@ -28,7 +28,7 @@ void RepeatUntil(Executor& executor, MonotonicTime deadline, const std::function
 // Adds the shard's ready partitions to `response`. Returns false if the shard must wait for others.
 bool PrepareShard(Shard& shard, const v1::PrepareHandoverRequest& request,
                   v1::PrepareHandoverResponse& response) {
-  ReplicaSet& replicas = shard.replicas();
+  ReplicaManager& replicas = shard.replicas();
   bool is_complete = true;
   for (const v1::Leadership& asked : request.partitions()) {
     const PartitionId id{TopicId::FromBytes(asked.topic_id()).value_or(TopicId()),
@@ -42,7 +42,7 @@ bool PrepareShard(Shard& shard, const v1::PrepareHandoverRequest& request,
         replicas.scope().MemberIn(*partition) != partition->leader) {
       continue;
     }
-    if (replicas.PrepareHandover(id)) {
+    if (replicas.roles().PrepareHandover(id)) {
       *response.add_ready() = asked;
     } else {
       is_complete = false;
@@ -57,7 +57,7 @@ void PrepareHandover(ShardSet& shards, const v1::PrepareHandoverRequest& request
                      std::function<void(v1::PrepareHandoverResponse)> done) {
   const auto asked = std::make_shared<const v1::PrepareHandoverRequest>(request);
   const auto response = std::make_shared<v1::PrepareHandoverResponse>();
-  const auto ask = [=](ServedDirectory::Member& member, int, const ReportFinding& report) {
+  const auto ask = [=](DataDirectoryManager::Member& member, int, const ReportFinding& report) {
     Shard& shard = *member.shard;
     const auto part = std::make_shared<v1::PrepareHandoverResponse>();
     const auto step = [=, &shard] {
@@ -72,11 +72,12 @@ void PrepareHandover(ShardSet& shards, const v1::PrepareHandoverRequest& request
 }
 
 void PrepareHandoverOfAll(ShardSet& shards, Duration timeout, std::function<void()> done) {
-  const auto ask = [timeout](ServedDirectory::Member& member, int, const ReportFinding& report) {
+  const auto ask = [timeout](DataDirectoryManager::Member& member, int,
+                             const ReportFinding& report) {
     Shard& shard = *member.shard;
     RepeatUntil(
         shard.executor(), shard.executor().clock().Now() + timeout,
-        [&shard] { return shard.replicas().PrepareHandoverOfAll(); },
+        [&shard] { return shard.replicas().roles().PrepareHandoverOfAll(); },
         [report](bool is_ready) {
           LOG_IF(WARNING, !is_ready)
               << "the broker stops although some followers lack its newest records. "

@@ -12,11 +12,11 @@ namespace conclave::broker {
 // (docs/decisions/0062-planned-handovers.md). Call them on the executor of the node, where `done`
 // runs, too.
 
-// Answers the request of the controller.
+// Prepares the partitions in the controller's request for a planned change of their leader.
 void PrepareHandover(ShardSet& shards, const v1::PrepareHandoverRequest& request,
                      std::function<void(v1::PrepareHandoverResponse)> done);
 
-// Prepares all present and future leaderships of a broker that stops. Calls `done` when they are
+// Prepares all current and future leaderships of a broker that stops. Calls `done` when they are
 // ready, or with a warning after `timeout`.
 void PrepareHandoverOfAll(ShardSet& shards, Duration timeout, std::function<void()> done);
 

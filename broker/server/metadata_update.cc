@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 
@@ -20,10 +19,9 @@ absl::Status ApplyUpdate(const v1::WatchMetadataResponse& update, MetadataImage&
   if (update.has_image()) {
     const MetadataPosition position = FromProto(update.image_position());
     if (position.index < image.position().index) {
-      return MakeError(
-          v1::METADATA_BEHIND,
-          absl::StrCat("the controller sent the metadata of index ", position.index.value(),
-                       ", but this broker already has index ", image.position().index.value()));
+      return MakeError(v1::METADATA_BEHIND, "the controller sent the metadata of index ",
+                       position.index.value(), ", but this broker already has index ",
+                       image.position().index.value());
     }
     ASSIGN_OR_RETURN(auto newer, MetadataImage::FromProto(update.image(), position));
     delta.Merge(DeltaBetween(image, newer));

@@ -32,8 +32,8 @@ class RequestForwarder {
   RequestForwarder(ClusterId cluster_id, std::vector<std::string> controllers, Transport& transport,
                    Executor& executor);
 
-  // Adds all methods with the route ACTIVE_CONTROLLER. `check_cluster` gets the cluster id of each
-  // request.
+  // Registers all RPC methods that are forwarded to the active controller. `check_cluster`
+  // validates the cluster id of each request.
   void AddMethods(MethodTable& table,
                   const std::function<absl::Status(const std::string&)>& check_cluster);
   // Sends a request in the name of `client`, and calls `done` on the executor.
@@ -41,7 +41,8 @@ class RequestForwarder {
                const RequestContext& client, AnyResponder::Done done);
 
   EndpointChooser& controllers() { return *controllers_; }
-  // Sets Caller.broker_history for all following attempts.
+  // Sets the broker's metadata history, which each forwarded request carries. A controller with
+  // diverged metadata refuses the request.
   void SetHistory(std::string history);
 
  private:

@@ -11,9 +11,9 @@
 
 namespace conclave::broker {
 
-// Tracks the leaders that this broker cannot reach. It keeps probing such a broker after that has
-// lost its leaderships, because no replication stream shows any more whether it is reachable.
-// It sends nothing while all leaders are reachable.
+// Tracks the leaders that this broker cannot reach. If such a broker loses its leaderships, no
+// replication stream to it remains. Only probes can then show that it is reachable again, so the
+// probing continues. No probes are sent while all leaders are reachable.
 //
 // Not thread-safe. The object must outlive the callbacks of its probes.
 class UnreachableBrokers {
@@ -21,8 +21,8 @@ class UnreachableBrokers {
   // A broker counts as unreachable after it has not answered for this time.
   static constexpr Duration kGrace = Duration::Seconds(5);
 
-  // Sends a request to a broker. Must call the function once and later, with true if the broker
-  // answered.
+  // Sends a request to a broker. Must call the callback once, asynchronously, with true if the
+  // broker answered.
   using Probe = std::function<void(BrokerId, std::function<void(bool)>)>;
 
   explicit UnreachableBrokers(Probe probe) : probe_(std::move(probe)) {}
@@ -30,8 +30,8 @@ class UnreachableBrokers {
   // Reports that the replication stream to `leader` has failed.
   void Suspect(BrokerId leader, MonotonicTime now) { suspected_since_.try_emplace(leader, now); }
 
-  // Forgets the suspects that are not `active`, probes the others, and returns the unreachable
-  // brokers. Call this about once a second.
+  // Probes the brokers that were passed to Suspect(), forgets those that are not in `active`, and
+  // returns the unreachable brokers. Call this about once a second.
   std::set<BrokerId> Check(const std::set<BrokerId>& active, MonotonicTime now);
 
  private:

@@ -23,7 +23,7 @@ struct Acknowledgement {
 
   OffsetRange offsets;
   Type type = Type::kAccept;
-  // If set, the acknowledgement is valid only for the delivery with this count.
+  // If set, the acknowledgement is valid only while the records have this delivery count.
   std::optional<int32_t> delivery_count = std::nullopt;
   // For kRelease, this replaces the retry delay of the group.
   std::optional<Duration> delay = std::nullopt;
@@ -32,7 +32,7 @@ struct Acknowledgement {
 // The answer to all acknowledgements of one request.
 struct AcknowledgementResult {
   enum class Outcome {
-    // The acknowledgements are durable. A renewal lasts only as long as the leader.
+    // The acknowledgements are durable. A lock renewal, however, is lost when the leader changes.
     kConfirmed,
     // The leader refuses the request, because its ranges of offsets are empty or do not ascend.
     kInvalidRequest,

@@ -16,36 +16,39 @@ namespace conclave::share {
 // that have changed.
 inline constexpr int64_t kOffsetsPerPage = 1024;
 
-// Identifies the right of one SharePartition to store progress. 0 means "none".
+// A fencing token: the coordinator accepts progress updates only with the ClaimId that it issued
+// last. 0 means "none".
 using ClaimId = StrongInt<struct ClaimIdTag, uint64_t>;
-// Numbers the updates of one claim, from 1.
+// The sequence number of a progress update. It starts at 1 for each ClaimId.
 using UpdateNumber = StrongInt<struct UpdateNumberTag, uint64_t>;
 
 // Consecutive unfinished records of one page. Locks are not stored.
 struct StoredRange {
   OffsetRange offsets;
   int32_t failed_deliveries = 0;
-  // If this is not kNone, the leader must still write the records to the topic for dead letters.
+  // Why the records are being archived. If this is not kNone, the leader must still write the
+  // records to the topic for dead letters.
   ArchiveReason reason = ArchiveReason::kNone;
-  // The time of the next delivery, and the delay that was left when the range was stored. A new
-  // leader waits at most for this delay, even if its clock is wrong.
+  // `retry_time` is the time of the next delivery. `delay` is the wait that was left when the range
+  // was stored. A new leader waits at most `delay`, even if its clock is wrong.
   WallTime retry_time = {};
   Duration delay = {};
 
   friend bool operator==(const StoredRange&, const StoredRange&) = default;
 };
 
-// Maps the number of a page to its ranges, in ascending order.
+// Maps a page number (offset / kOffsetsPerPage) to the page's ranges of unfinished records, in
+// ascending order.
 using Pages = std::map<int64_t, std::vector<StoredRange>>;
 
-// The numbers of finished records. Except for `accepted`, they may include offsets without a
-// record.
+// The numbers of finished records, by outcome. All counts except `accepted` may include offsets
+// without a record, such as gaps from compaction.
 struct Totals {
   int64_t accepted = 0;
   int64_t dead_letters = 0;
-  // These records were archived without a dead letter.
+  // The number of records that were archived without a dead letter.
   int64_t discarded = 0;
-  // These records were deleted from the log before they were finished.
+  // The number of records that were deleted from the log before they were finished.
   int64_t deleted = 0;
 
   friend bool operator==(const Totals&, const Totals&) = default;
@@ -55,12 +58,13 @@ struct Totals {
 // below `end` and in no page.
 struct Progress {
   ClaimId claim = {};
-  // The highest leader epoch of all claims.
+  // The highest leader epoch that has had the right to update this progress. It fences older
+  // leaders.
   LeaderEpoch leader_epoch{-1};
   UpdateNumber last_update = {};
   LogPosition end;
   Totals totals = {};
-  // No page is empty.
+  // The unfinished records, grouped into pages by offset. No page is empty.
   Pages pages = {};
 
   // Returns the offset below which all records are finished.
@@ -77,7 +81,8 @@ struct ProgressUpdate {
   UpdateNumber number;
   LogPosition end;
   Totals totals = {};
-  // Each page replaces the stored page with the same number. An empty page deletes that page.
+  // The pages of unfinished records that have changed. Each page replaces the stored page with the
+  // same number. An empty page deletes that page.
   Pages pages = {};
 };
 

@@ -10,9 +10,10 @@ namespace conclave::share {
 // The group coordinator changes the stored progress with these functions. It may answer a leader
 // only after all its changes so far are committed.
 
-// Gives the right to store updates to a leader, and takes it from the previous one. Returns false
-// if the partition has had a newer leader. The coordinator must draw a random `claim` other than 0
-// for each request, because a leader can start several times in one leader epoch.
+// Gives a partition leader the exclusive right to update the progress, and fences the previous
+// holder. Returns false if the partition has had a newer leader. The coordinator must draw a random
+// `claim` other than 0 for each request, because the leader epoch is not unique: a leader can claim
+// the progress several times in one epoch.
 [[nodiscard]] bool ClaimProgress(Progress& progress, LeaderEpoch leader_epoch, ClaimId claim);
 
 enum class UpdateOutcome {
@@ -23,8 +24,8 @@ enum class UpdateOutcome {
 
 [[nodiscard]] UpdateOutcome ApplyUpdate(Progress& progress, const ProgressUpdate& update);
 
-// Lets the group start again at `position`, and ends the current claim. The group must be empty.
-// Earlier records that wait for their dead letters still get them.
+// Lets the group start again at `position`, and revokes the leader's right to store updates. The
+// group must be empty. Pending dead letters for records below `position` are still written.
 void ResetProgress(Progress& progress, LogPosition position);
 
 }  // namespace conclave::share

@@ -17,12 +17,12 @@ struct ShareConfig {
   // A released record waits this long after its first delivery. The delay doubles with each further
   // delivery, up to `max_retry_delay`.
   Duration retry_delay = {};
-  // This also limits the delay that a member asks for.
+  // The longest delay before a redelivery. It also limits a delay that a member asks for.
   Duration max_retry_delay = Duration::Seconds(3600);
   // The maximum number of locked records. A fetch of whole batches may exceed it by one batch.
   int64_t max_locks = 2000;
   // The maximum number of records that have been delivered and are not finished. At this limit,
-  // members get only retries. It bounds the memory and the stored progress.
+  // members get only redeliveries. The limit bounds the memory and the stored progress.
   int64_t max_unfinished = 20'000;
   // If true, each session gets at most an equal part of the locks and of the waiting records, even
   // if that splits a batch.

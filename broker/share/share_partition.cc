@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "broker/share/stored_pages.h"
+#include "common/base/random/backoff.h"
+#include "glog/logging.h"
 
 namespace conclave::share {
 namespace {
@@ -23,10 +25,7 @@ Duration RetryDelay(const ShareConfig& config, const Acknowledgement& release,
                     int32_t delivery_count) {
   const Duration limit = config.max_retry_delay;
   if (release.delay) return std::min(*release.delay, limit);
-  Duration delay = std::min(config.retry_delay, limit);
-  for (int32_t i = 1; i < delivery_count && Duration() < delay && delay < limit; ++i)
-    delay = delay > limit / 2 ? limit : delay * 2;
-  return delay;
+  return Backoff(config.retry_delay, limit).After(delivery_count);
 }
 
 // Divides and rounds up. The result is at least 1.
@@ -131,7 +130,8 @@ std::vector<Delivery> SharePartition::Acquire(const Fetch& fetch, std::span<cons
   if (max_records <= 0) return {};
   while (!read.empty() && read.back().offsets.end > readable_.end)
     read = read.first(read.size() - 1);
-  Acquisition acquisition(records_, end_, read, fetch.session, now.mono + config_.lock_duration);
+  RecordAcquisition acquisition(records_, end_, read, fetch.session,
+                                now.mono + config_.lock_duration);
   if (const int64_t missing = acquisition.DropMissingRecords(); missing > 0) {
     totals_.deleted += missing;
     updates_.RequestUpdate();
@@ -274,6 +274,7 @@ bool SharePartition::Holds(SessionId session, const Acknowledgement& acknowledge
 }
 
 void SharePartition::Apply(const Acknowledgement& acknowledgement, RecordRange range, Now now) {
+  CHECK(range.state.stage == Stage::kLocked);
   const int32_t count = range.state.delivery_count;
   switch (acknowledgement.type) {
     case Type::kGap:
@@ -293,6 +294,7 @@ void SharePartition::Apply(const Acknowledgement& acknowledgement, RecordRange r
 }
 
 void SharePartition::FailDelivery(const RecordRange& range, Duration delay, Now now) {
+  CHECK(range.state.stage == Stage::kLocked);
   const int32_t count = range.state.delivery_count;
   if (count >= config_.delivery_limit) return Archive(range, ArchiveReason::kDeliveryLimit);
   updates_.RequestUpdate();

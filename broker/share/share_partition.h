@@ -8,12 +8,12 @@
 #include <vector>
 
 #include "broker/share/acknowledgement.h"
-#include "broker/share/acquisition.h"
 #include "broker/share/progress.h"
+#include "broker/share/progress_update_queue.h"
+#include "broker/share/record_acquisition.h"
 #include "broker/share/share_config.h"
 #include "broker/share/types.h"
 #include "broker/share/unfinished_records.h"
-#include "broker/share/update_queue.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/strong_int.h"
 #include "common/base/types/time.h"
@@ -32,14 +32,15 @@ class SharePartition {
     bool is_exact = true;
   };
 
-  // Records that the driver must write to the topic for dead letters.
+  // A range of records that the driver must write to the topic for dead letters.
   struct DeadLetters {
     OffsetRange offsets;
     int32_t delivery_count = 0;
     ArchiveReason reason = ArchiveReason::kNone;
   };
 
-  // The numbers of records in each state. They may include offsets without a record.
+  // The numbers of records in each state. They may include offset gaps, for example from
+  // compaction.
   struct Counts {
     int64_t waiting = 0;
     int64_t locked = 0;
@@ -47,28 +48,32 @@ class SharePartition {
     int64_t archiving = 0;
   };
 
-  // `progress` is the coordinator's answer to a claim.
+  // `progress` is the stored state that the coordinator returned when this leader claimed it.
   SharePartition(const ShareConfig& config, const Progress& progress, Now now);
 
-  // Running locks and delays keep their deadlines.
+  // Applies new settings. Existing record locks and retry delays keep their deadlines.
   void SetConfig(const ShareConfig& config);
   // Reports the offsets that members may read. They end at the high watermark, or at the last
-  // stable offset under read_committed. Earlier records count as deleted, unless their holder still
-  // acknowledges them.
+  // stable offset under read_committed. The records below `start` count as deleted, unless the
+  // member that has locked them still acknowledges them.
   void SetReadable(LogPosition start, Offset end);
-  // Forgets all records from `position` on, because other records will get their offsets. If the
-  // progress ends exactly there, it only adopts the leader epoch.
+  // Handles a log truncation: forgets the state of all records from `position` on. If
+  // `position` is at end_offset(), only the stored leader epoch changes.
   void LogTruncated(LogPosition position);
 
-  // A new session gets records only after the next update is stored. That update fails if an
-  // operator has reset the group while it was empty.
+  // Adds a member's session. It gets records only after the coordinator has stored the next
+  // progress update. That update fails if an operator has reset the group's offsets, so no member
+  // reads from a stale position.
   void OpenSession(SessionId session);
-  // Makes the records of the session available without a delay. Their deliveries count as failed.
+  // Closes a session, and releases its locked records for immediate redelivery. Their deliveries
+  // count as failed.
   void CloseSession(SessionId session, Now now);
-  // Does the same with the records that are not in `kept`, and leaves the session open. `kept` must
-  // ascend. A member that reconnects has not got the records that were under way.
+  // Releases the session's records that are not in `kept`, like CloseSession(), but leaves the
+  // session open. `kept` must ascend. A member needs this after a reconnect, because it has missed
+  // the records that were in flight.
   void ReleaseOthers(SessionId session, std::span<const Delivery> kept, Now now);
-  // Makes the records of the session available. Their deliveries do not count.
+  // Releases the session's locked records for redelivery. Their deliveries do not count toward the
+  // delivery limit.
   void ReturnRecords(SessionId session);
   bool HoldsRecords(SessionId session) const { return records_.CountHeldBy(session) > 0; }
 
@@ -82,9 +87,11 @@ class SharePartition {
                    std::span<const Acknowledgement> acknowledgements, Now now);
   std::vector<AcknowledgementResult> TakeResults() { return updates_.TakeResults(); }
 
-  // Returns an update, which the driver sends until the coordinator stores or refuses it.
+  // Returns the next progress update, if one is due. The caller must resend it until the
+  // coordinator stores or refuses it.
   std::optional<ProgressUpdate> TakeUpdate(Now now);
-  // Causes an update without a change, which fails if the claim has ended.
+  // Requests an empty progress update. The coordinator refuses it if this leader has lost the right
+  // to store progress.
   void CheckClaim() { updates_.RequestUpdate(); }
   void UpdateStored(UpdateNumber number) { updates_.Stored(number); }
 
@@ -110,16 +117,18 @@ class SharePartition {
  private:
   struct Session {
     UpdateNumber first_update;
-    // The record that the session has most recently got for its last attempt.
+    // The offset of the session's latest delivery that was a final attempt under the delivery
+    // limit.
     OffsetRange last_attempt = {};
     bool previous_fetch_was_last_attempt = false;
   };
 
   // Returns how many records the fetch may lock now; 0 or less if it must wait.
   int64_t Allowance(const Fetch& fetch, Now now) const;
-  // Returns the first readable offset of a stage.
+  // Returns the lowest readable offset whose record is in `stage`.
   std::optional<Offset> FirstReadable(Stage stage) const;
-  // Like NextRead(), for any session, and without last attempts.
+  // Returns the next offset to read for delivery to any session. Ignores records that have only one
+  // delivery attempt left.
   std::optional<Offset> NextOrdinaryRead() const;
   bool MayGetLastAttempt(SessionId session) const;
   std::vector<RecordRange> HeldBy(SessionId session) const;
@@ -130,7 +139,7 @@ class SharePartition {
   void Archive(const RecordRange& range, ArchiveReason reason);
   // Removes the records, and adds their number to `total`.
   void Finish(OffsetRange offsets, int64_t& total);
-  // Finishes the records of `offsets` that wait for a retry and are below the start of the log.
+  // Cancels the redelivery of the records in `offsets` that are below the log start offset.
   void DropDeleted(OffsetRange offsets);
 
   ShareConfig config_;
@@ -139,7 +148,7 @@ class SharePartition {
   LogPosition end_;
   Totals totals_;
   UnfinishedRecords records_;
-  UpdateQueue updates_;
+  ProgressUpdateQueue updates_;
   OffsetRange readable_;
   std::map<SessionId, Session> sessions_;
 };

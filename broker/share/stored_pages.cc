@@ -68,6 +68,8 @@ UnfinishedRecords ImportPages(const Pages& pages, Now now) {
         state.stage = Stage::kDelayed;
         state.deadline = now.mono + RemainingDelay(range, now.wall);
       }
+      // Damaged pages may overlap.
+      records.Erase(range.offsets);
       records.Put(range.offsets, state);
     }
   }

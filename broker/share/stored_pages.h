@@ -6,12 +6,13 @@
 
 namespace conclave::share {
 
-// Returns the stored form of the pages that have changed since the last call. A running delivery is
-// not counted, so that a change of the leader uses up no attempt.
+// Returns the stored form of the pages that have changed since the last call. The stored delivery
+// counts exclude deliveries in progress, so that a leader change does not use up a delivery
+// attempt.
 Pages ExportChangedPages(UnfinishedRecords& records, Now now);
 
-// Returns the records of stored pages. Those that need a delivery have the stage kDelayed, with a
-// deadline of `now` or later.
+// Restores the states of the unfinished records from their stored form. All records that need a
+// delivery have the stage kDelayed, with a deadline of `now` or later.
 UnfinishedRecords ImportPages(const Pages& pages, Now now);
 
 }  // namespace conclave::share

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "broker/share/acquisition.h"
+#include "broker/share/record_acquisition.h"
 #include "broker/share/types.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/strong_int.h"
@@ -16,7 +16,7 @@ namespace conclave::share {
 
 inline OffsetRange Offsets(int64_t begin, int64_t end) { return {Offset(begin), Offset(end)}; }
 
-// Returns the time at which both clocks show `ms`.
+// Returns the time at which the monotonic clock and the wall clock both show `ms`.
 inline Now AtMs(int64_t ms) {
   return {MonotonicTime() + Duration::Milliseconds(ms), WallTime::FromUnixMillis(ms)};
 }

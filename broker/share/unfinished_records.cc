@@ -2,10 +2,28 @@
 
 #include <algorithm>
 
+#include "glog/logging.h"
+
 namespace conclave::share {
+
+namespace {
+
+// A record that waits for its dead letter can only be finished. Only a locked record can fail.
+bool MayChange(const RecordState& from, const RecordState& to) {
+  if (from.stage == Stage::kLocked) return to.stage != Stage::kLocked || to.holder == from.holder;
+  if (from.stage == Stage::kArchiving || to.stage == Stage::kArchiving ||
+      to.stage == Stage::kDelayed)
+    return false;
+  if (to.stage != Stage::kLocked) return to.delivery_count == from.delivery_count;
+  return from.stage != Stage::kDelayed && to.delivery_count == from.delivery_count + 1;
+}
+
+}  // namespace
 
 void UnfinishedRecords::Put(OffsetRange offsets, const RecordState& state) {
   if (offsets.empty()) return;
+  for (const RecordRange& old : Within(offsets))
+    CHECK(MayChange(old.state, state)) << "an invalid change of the record " << old.offsets.begin;
   Erase(offsets);
   MarkChanged(offsets);
   const auto before = ranges_.find(offsets.begin);
@@ -67,7 +85,7 @@ int64_t UnfinishedRecords::CountHeldBy(SessionId session) const {
 
 void UnfinishedRecords::Insert(const RecordRange& range) {
   if (range.offsets.empty()) return;
-  ranges_.emplace(range.offsets.end, range);
+  CHECK(ranges_.emplace(range.offsets.end, range).second);
   by_stage_.emplace(range.state.stage, range.offsets.end);
   if (range.state.deadline != MonotonicTime::Never())
     by_deadline_.emplace(range.state.deadline, range.offsets.end);

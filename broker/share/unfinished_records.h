@@ -21,17 +21,18 @@ enum class Stage : uint8_t {
   kLastAttempt,  // The record is available, and its next delivery is the last one.
   kLocked,
   kDelayed,
-  kArchiving,  // The record waits for its dead letter.
+  kArchiving,  // The record must still be copied to the dead-letter topic.
 };
 
 struct RecordState {
   Stage stage = Stage::kAvailable;
-  // For a locked record, this includes the running delivery.
+  // The number of deliveries so far, including the current delivery of a locked record.
   int32_t delivery_count = 0;
   SessionId holder = {};
-  // The end of the lock or of the delay.
+  // The time at which the record's lock or retry delay expires.
   MonotonicTime deadline = MonotonicTime::Never();
-  // For kArchiving: the reason, and the update that stores it.
+  // Used in kArchiving: why the record is archived. `stored_by` is the progress update that stores
+  // the reason.
   ArchiveReason reason = ArchiveReason::kNone;
   UpdateNumber stored_by = {};
 
@@ -48,13 +49,14 @@ struct RecordRange {
 // neighbours with the same state, and knows nothing about batches. Not thread-safe.
 class UnfinishedRecords {
  public:
-  // Adds the records, or replaces their state. Both methods ignore an empty range.
+  // Adds the records, or changes their state, which must be a valid transition. Put() and Erase()
+  // ignore an empty range.
   void Put(OffsetRange offsets, const RecordState& state);
   void Erase(OffsetRange offsets);
 
   // Returns the records within `offsets`, in ascending order.
   std::vector<RecordRange> Within(OffsetRange offsets) const;
-  // Returns the first records of a stage at or after `from`.
+  // Returns the first range of records that is in `stage`, at or after offset `from`.
   std::optional<RecordRange> Find(Stage stage, Offset from = Offset()) const;
   // Returns the records with the earliest deadline; nullopt if no record has one.
   std::optional<RecordRange> NextDue() const;
@@ -76,7 +78,8 @@ class UnfinishedRecords {
   void AddToCounts(const RecordState& state, int64_t records);
   void MarkChanged(OffsetRange offsets);
 
-  // All three containers identify a range by its end offset.
+  // The record ranges, and two indexes of them. All three containers identify a range by its end
+  // offset.
   Ranges ranges_;
   std::set<std::pair<Stage, Offset>> by_stage_;
   std::set<std::pair<MonotonicTime, Offset>> by_deadline_;

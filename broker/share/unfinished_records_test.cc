@@ -32,5 +32,11 @@ TEST(UnfinishedRecordsTest, ReportsOnlyThePagesWhoseRecordsHaveChanged) {
   EXPECT_EQ(records.size(), 24);
 }
 
+TEST(UnfinishedRecordsTest, ARecordCannotPassDirectlyToAnotherSession) {
+  UnfinishedRecords records;
+  records.Put(Offsets(0, 2), {Stage::kLocked, 1, SessionId(7)});
+  EXPECT_DEATH(records.Put(Offsets(1, 3), {Stage::kLocked, 1, SessionId(8)}), "invalid change");
+}
+
 }  // namespace
 }  // namespace conclave::share

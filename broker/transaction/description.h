@@ -14,7 +14,8 @@ namespace conclave::transaction {
 v1::TransactionDescription Summarize(const std::string& transactional_id,
                                      const Transaction& transaction, BrokerId coordinator,
                                      WallTime now);
-// Adds the groups, and the partitions by the ids of their topics.
+// Adds the transaction's consumer groups and partitions to `description`. Topics have only ids, no
+// names.
 void AddParticipants(const Transaction& transaction, v1::TransactionDescription& description);
 
 }  // namespace conclave::transaction

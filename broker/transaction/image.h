@@ -30,8 +30,8 @@ class TransactionImage {
   // The unfinished transactions: the producer id of their batches, and their transactional id.
   using Unfinished = std::set<std::pair<ProducerId, std::string>>;
   const Unfinished& unfinished() const { return unfinished_; }
-  // Returns the transactional ids whose unfinished transaction has this producer id. Only a legacy
-  // id can have more than one; see SharedProducerIds.
+  // Returns the transactional ids whose unfinished transaction has this producer id. Only a
+  // producer id from version 0.2.0 can have more than one; see DuplicateProducerIds.
   std::vector<std::string> UnfinishedOf(ProducerId producer) const;
   // Returns nullptr if there is no such id. The pointer is valid until the image changes.
   const Transaction* Find(const std::string& transactional_id) const;

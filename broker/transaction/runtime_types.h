@@ -19,7 +19,8 @@ namespace conclave::transaction {
 
 inline constexpr coordinator::Kind kTransactions{kTransactionStateTopic, "transactional id"};
 
-// Answer a call. If the status is OK, the response has the type that belongs to the request.
+// Tells the driver to answer a call. If the status is OK, the response has the type that belongs to
+// the request.
 struct Reply {
   using Response =
       std::variant<std::monostate, v1::TransactionalProducer, v1::VerifyTransactionResponse,
@@ -29,8 +30,9 @@ struct Reply {
   Response response;
 };
 
-// Write the marker to all these partitions and groups, and then call MarkersWritten(). Retry every
-// error. Skip a partition only if metadata at `metadata_index` or later lacks its topic.
+// Tells the driver to write the marker to all these partitions and groups, and then to call
+// MarkersWritten(). Retry every error. Skip a partition only if its topic is deleted, according to
+// metadata that is at least as new as `metadata_index`.
 struct WriteMarkers {
   std::string transactional_id;
   TransactionMarker marker;
@@ -41,11 +43,12 @@ struct WriteMarkers {
 
 // The types with which TransactionCoordinator uses CoordinatorRuntime.
 struct RuntimeTypes {
-  // A reply that a former coordinator must not send, because a newer one may know better.
+  // A reply that is sent only after the replicas have confirmed that this broker still leads,
+  // because a replaced coordinator may have stale state.
   struct ConfirmedReply {
     transaction::Reply reply;
   };
-  // Starts the markers of a decision that has been committed.
+  // Starts to write a transaction's markers, once the decision to commit or abort is replicated.
   struct Decided {
     std::string transactional_id;
   };

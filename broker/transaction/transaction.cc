@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/feature/level_gate.h"
@@ -106,11 +105,9 @@ absl::StatusOr<Transaction> ParseValue(std::string_view bytes) {
 
 absl::Status CheckLevelForTransactions(FeatureLevel level) {
   if (level >= kTransactionLevel) return absl::OkStatus();
-  return MakeError(
-      v1::UNSUPPORTED_VERSION,
-      absl::StrCat("transactions need feature level ", kTransactionLevel,
+  return MakeError(v1::UNSUPPORTED_VERSION, "transactions need feature level ", kTransactionLevel,
                    ", but the cluster has level ", level,
-                   ". Install the new version on all nodes, and run 'conclave cluster upgrade'"));
+                   ". Install the new version on all nodes, and run 'conclave cluster upgrade'");
 }
 
 absl::Status SetOwner(coordinator::Record& record, const std::string& owner) {

@@ -47,7 +47,7 @@ struct Transaction {
   bool IsUnfinished() const { return IsOngoing() || IsEnding(); }
   // Returns true for a decided commit, false for a decided abort, and otherwise nullopt.
   std::optional<bool> Outcome() const;
-  // The id that the batches of the unfinished transaction have.
+  // Returns the producer id in the batches of the unfinished transaction.
   ProducerId IdOfBatches() const { return marker.value_or(producer).id; }
 
   friend bool operator==(const Transaction&, const Transaction&) = default;
@@ -56,17 +56,19 @@ struct Transaction {
 coordinator::Record RecordOf(const std::string& transactional_id, const Transaction& transaction);
 coordinator::Record TombstoneOf(const std::string& transactional_id);
 
-// Both return CORRUPT_MESSAGE for invalid bytes, and UNSUPPORTED_VERSION for unknown fields.
+// These functions parse a record of __transaction_state. Both return CORRUPT_MESSAGE for invalid
+// bytes, and UNSUPPORTED_VERSION for unknown fields.
 absl::StatusOr<std::string> ParseKey(std::string_view bytes);
 absl::StatusOr<Transaction> ParseValue(std::string_view bytes);
 
 // Returns UNSUPPORTED_VERSION unless a cluster with this feature level has transactions.
 absl::Status CheckLevelForTransactions(FeatureLevel level);
 
-// Sets the owner in a record, unless it is a tombstone. This needs kOwnerLevel.
+// Writes the user who owns the transactional id into `record`, unless it is a tombstone. Needs the
+// feature level kOwnerLevel.
 absl::Status SetOwner(coordinator::Record& record, const std::string& owner);
-// Every record passes this function before it is appended to the log of a cluster with the feature
-// level `level`. Returns the errors of CheckLevel().
+// Checks that the cluster's feature level allows `record`. Call it before each append. Returns the
+// errors of CheckLevel().
 absl::Status AdmitRecord(const coordinator::Record& record, FeatureLevel level);
 
 }  // namespace conclave::transaction

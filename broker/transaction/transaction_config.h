@@ -11,21 +11,24 @@ namespace conclave::transaction {
 
 struct TransactionConfig {
   BrokerId self = kNoBroker;
-  // The partition of __transaction_state. It is a part of each producer id.
+  // The index of the coordinator's partition of __transaction_state. It is encoded in each producer
+  // id.
   int32_t partition = 0;
-  // The coordinator counts its producer ids from here. Each coordinator needs a new random number.
-  // The leader epoch cannot replace it, because several coordinators may run in one epoch.
+  // The start value of the counter from which new producer ids are built. It must be random for
+  // each coordinator instance. A value derived from the leader epoch could repeat ids, because a
+  // coordinator can restart within one epoch.
   uint64_t first_producer_number = 0;
   Duration max_timeout = Duration::Seconds(15 * 60);
-  // An id without an unfinished transaction is removed this long after its last change.
+  // A transactional id without an unfinished transaction is removed this long after its last
+  // change.
   Duration id_expiration = Duration::Seconds(7 * 24 * 3600);
-  // The epoch of a new producer id. Tests begin near the last epoch.
+  // The epoch of a new producer id. Tests set it near the maximum, to test the epoch's overflow.
   ProducerEpoch first_epoch;
   // How long a request waits for the markers of the previous transaction.
   Duration max_marker_wait = Duration::Seconds(3);
   Duration request_timeout = Duration::Seconds(10);
   size_t max_waiting_requests = 10'000;
-  // The limits for one transaction. They keep its record small.
+  // The limits for one transaction. They keep its record in __transaction_state small.
   size_t max_partitions = 20'000;
   size_t max_groups = 100;
 };

@@ -60,7 +60,7 @@ TransactionCoordinator::TransactionCoordinator(const TransactionConfig& config, 
 // --- Producer ids that several transactional ids share
 
 void TransactionCoordinator::OnActivated(Now now) {
-  rules_.SetShared(SharedProducerIds(speculative()));
+  rules_.SetShared(DuplicateProducerIds(speculative()));
   for (const auto& [producer, ids] : rules_.shared().owners()) {
     AddAction(coordinator::LogLine{absl::StrCat(
         "these transactional ids share the producer id ", producer.value(), ": ",
@@ -249,9 +249,9 @@ void TransactionCoordinator::EndWaits(Now now) {
     for (; !calls.empty() && calls.front().deadline <= now.mono; calls.pop_front()) {
       Refuse(calls.front().request,
              MakeError(v1::CONCURRENT_TRANSACTIONS,
-                       absl::StrCat("the previous transaction of the transactional id \"", id,
-                                    "\" has not ended on all its partitions yet. Try again; "
-                                    "'conclave transaction describe' shows why")));
+                       "the previous transaction of the transactional id \"", id,
+                       "\" has not ended on all its partitions yet. Try again; "
+                       "'conclave transaction describe' shows why"));
     }
     if (!calls.empty()) ScheduleTick(calls.front().deadline);
   }

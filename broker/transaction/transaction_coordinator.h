@@ -23,11 +23,11 @@ using coordinator::RequestId;
 
 // Coordinates the transactional ids of one partition of __transaction_state, until it
 // resigns. TransactionRules decides about each request; this class stores the result, has the
-// markers written, and keeps the time. It has no I/O, and is not thread-safe. See
+// markers written, and tracks the timeouts. It has no I/O, and is not thread-safe. See
 // broker/coordinator/README.md for the duties of a driver.
 //
-// A request that arrives while markers are being written waits for them. An error that is final for
-// the producer is sent only after a leadership check.
+// A request that arrives while markers are being written waits for them. An error that is fatal for
+// the producer is sent only after the replicas have confirmed that this broker still leads.
 class TransactionCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTypes> {
  public:
   // The transactions that have been decided, by their outcome.
@@ -40,7 +40,8 @@ class TransactionCoordinator final : public coordinator::CoordinatorRuntime<Runt
   // `counters` must outlive this object.
   TransactionCoordinator(const TransactionConfig& config, Counters& counters);
 
-  // Producers that have started already keep their timeouts.
+  // Sets the maximum transaction timeout and the expiration time of transactional ids. Running
+  // producers keep their timeouts.
   void SetTimes(Duration max_timeout, Duration id_expiration) {
     rules_.SetMaxTimeout(max_timeout);
     config_.id_expiration = id_expiration;
@@ -50,7 +51,8 @@ class TransactionCoordinator final : public coordinator::CoordinatorRuntime<Runt
 
   using Change = std::variant<v1::InitTransactionsRequest, v1::VerifyTransactionRequest,
                               v1::EndTransactionRequest, v1::AbortTransactionRequest>;
-  // The transactional id must have passed CheckTransactionalId().
+  // Handles a request that changes a transaction. The transactional id must have passed
+  // CheckTransactionalId().
   void Handle(RequestId request, Change change, Now now);
   void Handle(RequestId request, const v1::AbortProducerTransactionRequest& abort, Now now);
   void Handle(RequestId request, const v1::DescribeTransactionRequest& describe, Now now);
@@ -93,11 +95,11 @@ class TransactionCoordinator final : public coordinator::CoordinatorRuntime<Runt
   // Takes the next step for an unfinished transaction: its timeout, its markers, or its completion.
   void Advance(const std::string& id, Now now);
   Progress& ProgressOf(const std::string& id, const Transaction& transaction, Now now);
-  // Aborts the transactions that SharedProducerIds names. An append can fail, so this must precede
-  // every other change.
+  // Aborts the transactions that may have lost records through a duplicate producer id. Call this
+  // before every other change, because a failed append may have undone an earlier abort.
   void AbortUnsafe(Now now);
-  // Returns true if the markers of an abort could reach the records of another transactional id
-  // that has the same producer id, and whose commit is decided.
+  // Returns true if `ending` is aborting and shares its producer id with a transaction that is
+  // committing. The abort markers could then abort the records of both transactions.
   bool EndangersCommit(const Transaction& ending) const;
   void EndWaits(Now now);
   void ExpireIds(Now now);

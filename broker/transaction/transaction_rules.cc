@@ -23,23 +23,20 @@ bool IsFrom(const std::optional<Producer>& producer, const Request& request) {
 }
 
 absl::Status UnknownId(const std::string& id, v1::ErrorCode code) {
-  return MakeError(
-      code,
-      absl::StrCat("the coordinator does not know the ", Named(id),
-                   ". It was never used, or it has expired (transactional.id.expiration.ms)"));
+  return MakeError(code, "the coordinator does not know the ", Named(id),
+                   ". It was never used, or it has expired (transactional.id.expiration.ms)");
 }
 
 absl::Status Fenced(const std::string& id) {
-  return MakeError(v1::PRODUCER_FENCED,
-                   absl::StrCat("a newer instance of the producer uses the ", Named(id),
-                                ". Stop this one, and give each running producer its own id"));
+  return MakeError(v1::PRODUCER_FENCED, "a newer instance of the producer uses the ", Named(id),
+                   ". Stop this one, and give each running producer its own id");
 }
 
 absl::Status NotUnique(const std::string& id) {
   return MakeError(v1::INVALID_PRODUCER_ID_MAPPING,
-                   absl::StrCat("Conclave 0.2.0 has given the producer id of the ", Named(id),
-                                " to another transactional id, too. Abort the transaction or "
-                                "restart the producer; it then gets a new producer id"));
+                   "Conclave 0.2.0 has given the producer id of the ", Named(id),
+                   " to another transactional id, too. Abort the transaction or "
+                   "restart the producer; it then gets a new producer id");
 }
 
 // Returns the error for a producer whose transaction the coordinator has aborted; otherwise OK.
@@ -47,17 +44,13 @@ absl::Status CheckNotAborted(const Transaction& current, const std::string& id) 
   if (current.epoch_cause == v1::EPOCH_CAUSE_OPERATOR) {
     const bool was_legacy = current.previous && IsLegacyProducer(current.previous->id);
     return MakeError(
-        v1::TRANSACTION_ABORTED,
-        absl::StrCat(
-            "an operator has aborted the transaction of the ", Named(id),
-            was_legacy ? ", or the coordinator has, because its producer id was not unique" : ""));
+        v1::TRANSACTION_ABORTED, "an operator has aborted the transaction of the ", Named(id),
+        was_legacy ? ", or the coordinator has, because its producer id was not unique" : "");
   }
   if (current.epoch_cause != v1::EPOCH_CAUSE_TIMEOUT) return absl::OkStatus();
-  return MakeError(
-      v1::TRANSACTION_ABORTED,
-      absl::StrCat("the transaction of the ", Named(id),
+  return MakeError(v1::TRANSACTION_ABORTED, "the transaction of the ", Named(id),
                    " was aborted, because it was open for longer than its timeout of ",
-                   current.timeout.milliseconds(), " ms. Commit more often, or raise the timeout"));
+                   current.timeout.milliseconds(), " ms. Commit more often, or raise the timeout");
 }
 
 // Returns OK if the request has the present id and epoch of the producer.
@@ -70,9 +63,8 @@ absl::Status CheckProducer(const Transaction* current, const Request& request) {
     RETURN_IF_ERROR(CheckNotAborted(*current, id));
   } else if (current->producer.id.value() != request.producer_id() &&
              !IsLegacyProducer(ProducerId(request.producer_id()))) {
-    return MakeError(v1::INVALID_PRODUCER_ID_MAPPING,
-                     absl::StrCat("the ", Named(id), " does not belong to producer ",
-                                  request.producer_id(), " any more"));
+    return MakeError(v1::INVALID_PRODUCER_ID_MAPPING, "the ", Named(id),
+                     " does not belong to producer ", request.producer_id(), " any more");
   }
   return Fenced(id);
 }
@@ -82,11 +74,11 @@ absl::StatusOr<Step> RepeatEnd(const Transaction& current,
                                const v1::EndTransactionRequest& request) {
   const std::optional<bool> outcome = current.Outcome();
   if (outcome == request.commit()) return Step();
-  return MakeError(v1::INVALID_TXN_STATE, absl::StrCat("the ", Named(request.transactional_id()),
-                                                       " has no open transaction",
-                                                       !outcome   ? ""
-                                                       : *outcome ? "; its last one has committed"
-                                                                  : "; its last one was aborted"));
+  return MakeError(v1::INVALID_TXN_STATE, "the ", Named(request.transactional_id()),
+                   " has no open transaction",
+                   !outcome   ? ""
+                   : *outcome ? "; its last one has committed"
+                              : "; its last one was aborted");
 }
 
 absl::StatusOr<Transaction> WithAdded(Transaction next,
@@ -104,8 +96,8 @@ absl::StatusOr<Transaction> WithAdded(Transaction next,
 
 absl::Status CheckTransactionalId(const std::string& id) {
   if (!id.empty() && id.size() <= kMaxIdBytes && IsValidUtf8(id)) return absl::OkStatus();
-  return MakeError(v1::INVALID_REQUEST, absl::StrCat("a transactional id must have 1 to ",
-                                                     kMaxIdBytes, " bytes of UTF-8"));
+  return MakeError(v1::INVALID_REQUEST, "a transactional id must have 1 to ", kMaxIdBytes,
+                   " bytes of UTF-8");
 }
 
 // The number fills the 55 bits that the partition and the mark of a unique id leave free.
@@ -157,10 +149,9 @@ absl::StatusOr<Step> TransactionRules::Apply(const Transaction* current,
                                              const v1::InitTransactionsRequest& request, WallTime) {
   const Duration timeout = Duration::Milliseconds(request.timeout_ms());
   if (timeout <= Duration() || timeout > config_.max_timeout) {
-    return MakeError(v1::INVALID_TRANSACTION_TIMEOUT,
-                     absl::StrCat("the timeout of a transaction must be 1 to ",
-                                  config_.max_timeout.milliseconds(),
-                                  " ms (transaction.max.timeout.ms), not ", request.timeout_ms()));
+    return MakeError(v1::INVALID_TRANSACTION_TIMEOUT, "the timeout of a transaction must be 1 to ",
+                     config_.max_timeout.milliseconds(), " ms (transaction.max.timeout.ms), not ",
+                     request.timeout_ms());
   }
   const bool is_known = current != nullptr && request.has_producer_id();
   // The instance has not used its present epoch yet, so that one serves as the new one.
@@ -196,10 +187,8 @@ absl::StatusOr<Step> TransactionRules::Apply(const Transaction* current,
   if (current->IsOngoing() && next == *current) return Step();
   if (!request.adds()) {
     return MakeError(
-        v1::TRANSACTION_ABORTABLE,
-        absl::StrCat(
-            "the ", Named(request.transactional_id()),
-            " has no open transaction with this partition or group. Abort the transaction"));
+        v1::TRANSACTION_ABORTABLE, "the ", Named(request.transactional_id()),
+        " has no open transaction with this partition or group. Abort the transaction");
   }
   RETURN_IF_ERROR(CheckLimits(next, request.transactional_id()));
   if (!next.IsOngoing()) {
@@ -218,11 +207,9 @@ absl::StatusOr<Step> TransactionRules::Apply(const Transaction* current,
 absl::Status TransactionRules::CheckLimits(const Transaction& next, const std::string& id) const {
   if (next.partitions.size() <= config_.max_partitions && next.groups.size() <= config_.max_groups)
     return absl::OkStatus();
-  return MakeError(
-      v1::TRANSACTION_ABORTABLE,
-      absl::StrCat("a transaction may have at most ", config_.max_partitions, " partitions and ",
-                   config_.max_groups, " groups. Abort the one of the ", Named(id),
-                   ", and use smaller ones"));
+  return MakeError(v1::TRANSACTION_ABORTABLE, "a transaction may have at most ",
+                   config_.max_partitions, " partitions and ", config_.max_groups,
+                   " groups. Abort the one of the ", Named(id), ", and use smaller ones");
 }
 
 absl::StatusOr<Step> TransactionRules::Apply(const Transaction* current,
@@ -247,8 +234,8 @@ absl::StatusOr<Step> TransactionRules::Apply(const Transaction* current,
   if (request.keeps_epoch()) return RepeatEnd(*current, request);
   if (current->IsEnding()) return Step{.must_wait = true};
   if (request.commit()) {
-    return MakeError(v1::INVALID_TXN_STATE, absl::StrCat("the ", Named(request.transactional_id()),
-                                                         " has no open transaction to commit"));
+    return MakeError(v1::INVALID_TXN_STATE, "the ", Named(request.transactional_id()),
+                     " has no open transaction to commit");
   }
   // The new epoch keeps a late batch from beginning the transaction after its abort.
   Transaction next = *current;
@@ -263,10 +250,10 @@ absl::StatusOr<Step> TransactionRules::Apply(const Transaction* current,
     return UnknownId(request.transactional_id(), v1::TRANSACTIONAL_ID_NOT_FOUND);
   if (current->IsOngoing()) return Step{Abort(*current, v1::EPOCH_CAUSE_OPERATOR)};
   if (current->state != v1::TRANSACTION_STATE_PREPARE_COMMIT) return Step();
-  return MakeError(v1::INVALID_TXN_STATE,
-                   absl::StrCat("the transaction of the ", Named(request.transactional_id()),
-                                " has committed and cannot be aborted. It ends when all its "
-                                "partitions have a leader; see 'conclave cluster health'"));
+  return MakeError(v1::INVALID_TXN_STATE, "the transaction of the ",
+                   Named(request.transactional_id()),
+                   " has committed and cannot be aborted. It ends when all its "
+                   "partitions have a leader; see 'conclave cluster health'");
 }
 
 }  // namespace conclave::transaction

@@ -8,7 +8,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "broker/transaction/shared_producer_ids.h"
+#include "broker/transaction/duplicate_producer_ids.h"
 #include "broker/transaction/transaction.h"
 #include "broker/transaction/transaction_config.h"
 #include "common/base/types/time.h"
@@ -16,16 +16,19 @@
 
 namespace conclave::transaction {
 
-// Producers never get a greater epoch. The next one is kept for their last marker.
+// The highest epoch that a producer gets. kLastEpoch + 1 is reserved for the marker that ends the
+// producer id's last transaction.
 inline constexpr ProducerEpoch kLastEpoch{32'766};
 
 // Returns INVALID_REQUEST unless the id has 1 to 4,096 bytes of UTF-8.
 absl::Status CheckTransactionalId(const std::string& id);
 
-// What a request does to its transactional id. Without any field, it succeeds without a change.
+// What a request does to its transactional id. If no field is set, the request succeeds without a
+// change.
 struct Step {
   std::optional<Transaction> next = std::nullopt;
-  // The request must be applied again when the markers of the present transaction are written.
+  // True if the request must be applied again after the markers of the current transaction are
+  // written.
   bool must_wait = false;
 };
 
@@ -40,9 +43,10 @@ class TransactionRules {
 
   void SetMaxTimeout(Duration timeout) { config_.max_timeout = timeout; }
 
-  // No transaction may begin with one of these producer ids.
-  void SetShared(SharedProducerIds shared) { shared_ = std::move(shared); }
-  const SharedProducerIds& shared() const { return shared_; }
+  // Sets the producer ids that several transactional ids share. No transaction may begin with such
+  // a producer id.
+  void SetShared(DuplicateProducerIds shared) { shared_ = std::move(shared); }
+  const DuplicateProducerIds& shared() const { return shared_; }
 
   absl::StatusOr<Step> Apply(const Transaction* current, const v1::InitTransactionsRequest& request,
                              WallTime now);
@@ -66,7 +70,7 @@ class TransactionRules {
 
   TransactionConfig config_;
   uint64_t next_producer_number_;
-  SharedProducerIds shared_;
+  DuplicateProducerIds shared_;
 };
 
 }  // namespace conclave::transaction

@@ -5,7 +5,6 @@
 #include <memory>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "client/admin/client_merge.h"
 #include "client/admin/leader_offsets.h"
 #include "client/admin/record_deletion.h"
@@ -230,9 +229,8 @@ void AdminClient::DeleteStrayLog(v1::DeleteStrayLogRequest request,
                          .node = NodeLabel(BrokerId(broker.broker_id()))},
                         executor_, std::move(done));
     }
-    done(MakeError(v1::BROKER_ID_NOT_REGISTERED,
-                   absl::StrCat("there is no active broker ", request.broker_id(),
-                                "; 'conclave broker list' shows all brokers")));
+    done(MakeError(v1::BROKER_ID_NOT_REGISTERED, "there is no active broker ", request.broker_id(),
+                   "; 'conclave broker list' shows all brokers"));
   });
 }
 

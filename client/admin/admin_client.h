@@ -33,9 +33,9 @@ namespace conclave::client {
 // broker of which it has learned. If a controller is not active, the client calls the active one.
 //
 // The client repeats a request only if the attempt before had certainly no effect, or if a
-// repetition is harmless. For this, the client chooses the id of a new topic, and deletes a topic
-// by the id that it had at the time of the call. If the outcome of a request stays unknown,
-// HasNoEffect() returns false for the error's code.
+// repetition is harmless. To make retries harmless, the client chooses the id of a new topic, and
+// deletes a topic by the id that it had at the time of the call. If the outcome of a request stays
+// unknown, HasNoEffect() returns false for the error's code.
 //
 // Methods may be called from any thread. `done` is called once, on the executor, unless the
 // executor stops before. The transport and the executor must outlive the client.
@@ -70,7 +70,7 @@ class AdminClient {
   void UnregisterBroker(v1::UnregisterBrokerRequest request,
                         Done<v1::UnregisterBrokerResponse> done);
   void DescribeTopics(v1::DescribeTopicsRequest request, Done<v1::DescribeTopicsResponse> done);
-  // Like DescribeTopics, and adds the log start offset, high watermark and log end offset of each
+  // Describes topics, including the log start offset, high watermark and log end offset of each
   // partition, as its leader reports them. They are absent if the leader does not answer.
   void DescribeTopicsWithOffsets(v1::DescribeTopicsRequest request,
                                  Done<v1::DescribeTopicsResponse> done);
@@ -83,18 +83,20 @@ class AdminClient {
                             Done<v1::DescribeGroupConfigsResponse> done);
   void AlterGroupConfigs(v1::AlterConfigsRequest request, Done<v1::AlterConfigsResponse> done);
   void ElectLeaders(v1::ElectLeadersRequest request, Done<v1::ElectLeadersResponse> done);
-  // The request names partitions by topic name. The client sends it to the leaders of the
-  // partitions, and again if a leader moves. The response contains a result for each partition.
-  // With the error REQUEST_TIMED_OUT or NETWORK_EXCEPTION the records may still be deleted later.
+  // Deletes the records below the given offsets. The request names partitions by topic name. The
+  // client sends it to the leaders of the partitions, and again if a leader moves. The response
+  // contains a result for each partition. With the error REQUEST_TIMED_OUT or NETWORK_EXCEPTION the
+  // records may still be deleted later.
   void DeleteRecords(v1::DeleteRecordsRequest request, Done<v1::DeleteRecordsResponse> done);
   void DescribeQuorum(v1::DescribeQuorumRequest request, Done<v1::DescribeQuorumResponse> done);
   void DescribeCluster(v1::DescribeClusterRequest request, Done<v1::DescribeClusterResponse> done);
-  // Like DescribeCluster, but needs no permission. Only the ids, addresses and states are certain
-  // to be set, and fenced brokers may be missing.
+  // Lists the brokers. Unlike DescribeCluster, this needs no permission. Only the ids, addresses
+  // and states are certain to be set, and fenced brokers may be missing.
   void FindBrokers(Done<v1::DescribeClusterResponse> done);
   template <class Request, class Response>
   void CallAnyBroker(const Method<Request, Response>& method, Request request, Done<Response> done);
-  // These two requests take one step each. Repeat them until the response has no `waiting_for`.
+  // ChangeVoters and TransferLeader perform one step of the change in each call. Repeat the call
+  // until the response has no `waiting_for`.
   void ChangeVoters(v1::ChangeVotersRequest request, Done<v1::ChangeVotersResponse> done);
   void TransferLeader(v1::TransferLeaderRequest request, Done<v1::TransferLeaderResponse> done);
   // Takes one step to raise the feature level; see v1::UpgradeClusterRequest.
@@ -107,7 +109,7 @@ class AdminClient {
   void ListClients(v1::ListClientsRequest request, Done<v1::ListClientsResponse> done);
   // Deletes a log in stray/ of an active broker. The client does not repeat the request.
   void DeleteStrayLog(v1::DeleteStrayLogRequest request, Done<v1::DeleteStrayLogResponse> done);
-  // Asks the node at a bootstrap endpoint about itself, so the client should have only one.
+  // Asks one node for its own state. To choose the node, make it the only bootstrap endpoint.
   void InspectNode(v1::InspectNodeRequest request, Done<v1::InspectNodeResponse> done);
   // Finds everything in the cluster that does not work as it should; see health.proto.
   void GetHealth(v1::GetHealthRequest request, Done<v1::GetHealthResponse> done);
@@ -116,14 +118,14 @@ class AdminClient {
   // These methods describe and control the balancer; see balance.proto.
   void GetBalance(v1::GetBalanceRequest request, Done<v1::GetBalanceResponse> done);
   void AlterBalance(v1::AlterBalanceRequest request, Done<v1::AlterBalanceResponse> done);
-  // Stores the goal to empty a broker or a directory; GetBalance reports the progress. If the
-  // client had to repeat the request, `has_changed` may be false, and an empty broker may already
-  // have been removed (BROKER_ID_NOT_REGISTERED).
+  // Asks the cluster to move all replicas off a broker or a directory; GetBalance reports the
+  // progress. If the client had to repeat the request, `has_changed` may be false, and an empty
+  // broker may already have been removed (BROKER_ID_NOT_REGISTERED).
   void DecommissionBroker(v1::DecommissionBrokerRequest request,
                           Done<v1::DecommissionBrokerResponse> done);
 
-  // The bucket of the cluster; see bucket.proto. An active broker does the work of the first two,
-  // and the client does not repeat these requests.
+  // These methods manage the cluster's bucket for tiered storage; see bucket.proto. SetBucket and
+  // VerifyBucket run on an active broker, and the client does not retry them.
   void SetBucket(v1::SetBucketRequest request, Done<v1::SetBucketResponse> done);
   void VerifyBucket(v1::VerifyBucketRequest request, Done<v1::VerifyBucketResponse> done);
   void AlterBucket(v1::AlterBucketRequest request, Done<v1::AlterBucketResponse> done);

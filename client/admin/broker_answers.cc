@@ -4,7 +4,6 @@
 #include <memory>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/network/rpc/admin_methods.h"
 #include "common/network/rpc/call_nodes.h"
@@ -18,8 +17,7 @@ absl::StatusOr<v1::DescribeBrokerResponse> CheckId(
     BrokerId asked, const std::string& endpoint,
     absl::StatusOr<v1::DescribeBrokerResponse> answer) {
   if (!answer.ok() || BrokerId(answer->broker_id()) == asked) return answer;
-  return MakeError(v1::NETWORK_EXCEPTION,
-                   absl::StrCat("broker ", answer->broker_id(), " answers at ", endpoint));
+  return MakeError(v1::NETWORK_EXCEPTION, "broker ", answer->broker_id(), " answers at ", endpoint);
 }
 
 }  // namespace

@@ -11,8 +11,9 @@ namespace conclave::client {
 
 using ClientsByBroker = std::map<BrokerId, absl::StatusOr<v1::ListClientsResponse>>;
 
-// Sums what each client does on all brokers, and adds its waste. The clients with the highest load
-// come first, and so do their busiest topics. Returns an error if all brokers have failed.
+// Sums each client's activity over all brokers, and adds the inefficient behaviors that FindWaste()
+// finds. Sorts the clients, and the topics of each client, by descending load. Returns an error if
+// all brokers have failed.
 absl::StatusOr<v1::ListClientsResponse> MergeClients(const ClientsByBroker& answers);
 
 }  // namespace conclave::client

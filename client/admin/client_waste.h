@@ -7,8 +7,8 @@
 
 namespace conclave::client {
 
-// Returns the wasteful behaviors that the recent rates of a client show. A client that is too slow
-// to matter has none.
+// Finds inefficient usage patterns in a client's recent request rates. Returns an empty list for a
+// client with very little traffic.
 std::vector<v1::ClientWaste> FindWaste(const v1::ClientDescription& client);
 
 }  // namespace conclave::client

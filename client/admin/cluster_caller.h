@@ -24,17 +24,14 @@ class ClusterCaller {
  public:
   struct Options {
     std::vector<std::string> bootstrap;
-    // The time limit of a request with all retries, and of one attempt.
+    // `timeout` limits a request with all its retries. `attempt_timeout` limits one attempt.
     Duration timeout;
     Duration attempt_timeout;
   };
 
   ClusterCaller(const Options& options, Transport& transport, Executor& executor);
 
-  // OK, or the INVALID_CONFIG with which all calls fail because an option cannot work.
-  const absl::Status& options_error() const { return options_error_; }
-
-  // See FailoverCaller::Call().
+  // Sends a request to any node, with failover to other nodes until `deadline`.
   template <class Request, class Response>
   void Call(const Method<Request, Response>& method, Request request, Repeatable repeatable,
             MonotonicTime deadline, FailoverCaller::Done<Response> done) {
@@ -54,7 +51,7 @@ class ClusterCaller {
  private:
   struct Brokers;
 
-  // Asks the current endpoint for the brokers in the background, unless they are known.
+  // Fetches the addresses of all brokers in the background, unless they are known already.
   void LearnBrokers();
 
   const absl::Status options_error_;

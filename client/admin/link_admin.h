@@ -29,7 +29,7 @@ class LinkAdmin {
     // The time limit of a request, including all retries.
     Duration timeout = Duration::Seconds(30);
     // How long the client waits for one node before it tries the next one. A broker that has to ask
-    // the source may take the whole `timeout`.
+    // the source cluster may take the whole `timeout`.
     Duration attempt_timeout = Duration::Seconds(10);
   };
 
@@ -38,7 +38,8 @@ class LinkAdmin {
 
   LinkAdmin(const Options& options, Transport& transport, Executor& executor, Random random);
 
-  // These three requests contain the login for the source. Only TLS keeps it secret on the way.
+  // Check, Create and Reconnect send the credentials for the source cluster. Without TLS, the
+  // credentials travel unencrypted.
   void Check(v1::CheckLinkRequest request, Done<v1::CheckLinkResponse> done);
   void Create(v1::CreateLinkRequest request, Done<v1::CreateLinkResponse> done);
   void Reconnect(v1::ReconnectLinkRequest request, Done<v1::ReconnectLinkResponse> done);
@@ -48,7 +49,8 @@ class LinkAdmin {
   void Repair(v1::RepairLinkRequest request, Done<v1::RepairLinkResponse> done);
   void Delete(v1::DeleteLinkRequest request, Done<v1::DeleteLinkResponse> done);
 
-  // Each of these makes one step or one attempt. The response says whether another one is needed.
+  // Verify, MoveGroups and Promote perform one step or attempt in each call. The response says
+  // whether to call again.
   void Verify(v1::VerifyLinkRequest request, Done<v1::VerifyLinkResponse> done);
   void MoveGroups(v1::MoveLinkGroupsRequest request, Done<v1::MoveLinkGroupsResponse> done);
   void Promote(v1::PromoteLinkRequest request, Done<v1::PromoteLinkResponse> done);

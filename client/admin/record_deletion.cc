@@ -14,7 +14,6 @@ namespace {
 
 // After this time without an answer, the client looks for the leader again.
 constexpr Duration kAttemptTimeout = Duration::Seconds(10);
-constexpr Duration kLongestPause = Duration::Milliseconds(500);
 // Leaders get a shorter time limit than the client, so that their timeout errors arrive before the
 // client's own deadline.
 constexpr Duration kMargin = Duration::Milliseconds(200);
@@ -169,9 +168,8 @@ void RecordDeletion::Failed(int index, const v1::Error& error) {
 }
 
 void RecordDeletion::NextRound() {
-  const MonotonicTime again = executor_.clock().Now() + pause_;
+  const MonotonicTime again = executor_.clock().Now() + backoff_.Next();
   if (open_.empty() || again + kMargin >= deadline_) return done_(std::move(response_));
-  pause_ = std::min(pause_ * 2, kLongestPause);
   executor_.PostAt(again, [self = shared_from_this()] { self->FindLeaders(); });
 }
 

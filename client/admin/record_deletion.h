@@ -12,6 +12,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "common/base/executor/executor.h"
+#include "common/base/random/backoff.h"
 #include "common/base/types/time.h"
 #include "common/network/transport/transport.h"
 #include "conclave/v1/admin.pb.h"
@@ -70,7 +71,7 @@ class RecordDeletion : public std::enable_shared_from_this<RecordDeletion> {
   // since, its records must not be deleted.
   std::map<std::string, std::string> topic_ids_;
   size_t asking_ = 0;
-  Duration pause_ = Duration::Milliseconds(20);
+  Backoff backoff_{Duration::Milliseconds(20), Duration::Milliseconds(500)};
 };
 
 }  // namespace conclave::client

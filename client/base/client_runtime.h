@@ -38,7 +38,7 @@ class ClientRuntime {
   // OK, or the INVALID_CONFIG that says why the credentials cannot be used. All requests then fail
   // with AUTHENTICATION_FAILED and the same text.
   const absl::Status& status() const { return status_; }
-  // The addresses in `config`; may be empty.
+  // The bootstrap addresses from the ClientConfig; may be empty.
   const std::vector<std::string>& bootstrap() const { return bootstrap_; }
 
   Transport& transport() { return *parts_->transport; }

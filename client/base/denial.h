@@ -17,7 +17,7 @@ inline bool IsDenial(const absl::Status& status) {
          code == v1::CLUSTER_AUTHORIZATION_FAILED;
 }
 
-// An error for which IsDenial() is true. It applies only to work that began no later than
+// An authentication or authorization error. It applies only to work that began no later than
 // `asked_at`, because the credentials or the ACLs may have changed since.
 struct Denial {
   absl::Status error;

@@ -36,9 +36,8 @@ OptionCheck& OptionCheck::Range(const char* name, size_t value, size_t least, si
 
 OptionCheck& OptionCheck::Require(bool is_met, const char* name, const std::string& rule) {
   if (!is_met && status_.ok()) {
-    status_ =
-        MakeError(v1::INVALID_CONFIG, absl::StrCat("the option ", name, " must ", rule,
-                                                   "; correct it and create the client again"));
+    status_ = MakeError(v1::INVALID_CONFIG, "the option ", name, " must ", rule,
+                        "; correct it and create the client again");
   }
   return *this;
 }

@@ -27,8 +27,8 @@ namespace conclave::client {
 // work. If the program ends in between, the group reads the records again.
 class BlockingGroupConsumer {
  public:
-  // Joins the group. Does not wait for it; the first Poll() does. `config` has the credentials
-  // (see ClientRuntime), and the addresses if `options` has none.
+  // Starts to join the group; the first Poll() waits for the join. `config` supplies the
+  // credentials. Its bootstrap addresses are used if `options` has no addresses.
   BlockingGroupConsumer(GroupConsumerOptions options, std::vector<std::string> topics,
                         const absl::StatusOr<ClientConfig>& config = LoadClientConfig());
   // Calls Close() and logs its error.
@@ -48,7 +48,7 @@ class BlockingGroupConsumer {
   // `commit_timeout` and a few seconds. Afterwards the consumer can only be destroyed.
   absl::Status Close();
 
-  // Returns to the committed offsets; see GroupConsumer::Rewind().
+  // Seeks back to the group's committed offsets; see GroupConsumer::Rewind().
   absl::Status Rewind();
 
  private:

@@ -30,13 +30,14 @@ namespace conclave::client {
 //   if (!delivery.status.ok()) std::cerr << Describe(delivery.status);
 class BlockingProducer {
  public:
-  // `config` has the credentials (see ClientRuntime), and the addresses if `options` has none.
+  // `config` supplies the credentials. Its bootstrap addresses are used if `options` has no
+  // addresses.
   explicit BlockingProducer(ProducerOptions options,
                             const absl::StatusOr<ClientConfig>& config = LoadClientConfig());
   ~BlockingProducer();
 
-  // Sends a record and waits until it is stored or has failed. This takes slightly longer than
-  // `delivery_timeout` at most, unless the buffer is full.
+  // Sends a record and waits until it is stored or has failed. This takes at most about
+  // `delivery_timeout`, unless the buffer is full.
   Delivery Send(const ProducerRecord& record);
 
   // Sends many records together, which is much faster than one Send() for each. Waits until all are

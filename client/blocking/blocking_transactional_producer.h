@@ -19,21 +19,24 @@ namespace conclave::client {
 // call. After fork(), all calls fail with INVALID_REQUEST (see ClientRuntime).
 class BlockingTransactionalProducer {
  public:
-  // `config` has the credentials (see ClientRuntime), and the addresses if `options` has none.
+  // `config` supplies the credentials. Its bootstrap addresses are used if `options` has no
+  // addresses.
   explicit BlockingTransactionalProducer(
       TransactionOptions options, const absl::StatusOr<ClientConfig>& config = LoadClientConfig());
   // Aborts an open transaction.
   ~BlockingTransactionalProducer();
 
   absl::Status Begin();
-  // Waits only while the buffer is full. Commit() reports whether the record was stored.
+  // Sends a record in the open transaction. Waits only while the buffer is full. Commit() reports
+  // whether the record was stored.
   absl::Status Send(const ProducerRecord& record);
   absl::Status Commit();
-  // Also commits the offsets of all records that `consumer` has returned. It needs the option
-  // `transactional`. After an error, the consumer returns to the group's committed offsets, so the
-  // program can simply go on with Begin().
+  // Commits the transaction together with the offsets of all records that `consumer` has returned.
+  // The consumer needs the option `transactional`. After an error, the consumer returns to the
+  // group's committed offsets, so the program can simply go on with Begin().
   absl::Status Commit(BlockingGroupConsumer& consumer);
-  // Call BlockingGroupConsumer::Rewind(), too, if the transaction has used records of a consumer.
+  // Aborts the transaction. Call BlockingGroupConsumer::Rewind(), too, if the transaction has used
+  // records of a consumer.
   absl::Status Abort();
 
  private:

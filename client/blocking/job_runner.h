@@ -24,9 +24,10 @@ class JobRunner {
 
   struct Callbacks {
     Handler handle;
-    // This one may be null.
+    // Receives the result of each acknowledgement. May be null.
     ResultHandler on_result;
-    // The runner calls it often, from several threads. Once it is true, it must stay true.
+    // Returns true if the runner must stop. The runner calls it often, from several threads. Once
+    // it is true, it must stay true.
     std::function<bool()> should_stop;
   };
 
@@ -49,7 +50,7 @@ class JobRunner {
   const Callbacks callbacks_;
   Transport& transport_;
   Executor& executor_;
-  // Only the executor uses the consumer.
+  // This member is accessed only on the executor's thread.
   std::unique_ptr<ShareConsumer> consumer_;
   Mutex mutex_;
   CondVar jobs_changed_;

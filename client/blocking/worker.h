@@ -24,21 +24,24 @@ namespace conclave::client {
 //   });
 class Worker {
  public:
-  // `config` has the credentials (see ClientRuntime), and the addresses if `options` has none.
+  // `config` supplies the credentials. Its bootstrap addresses are used if `options` has no
+  // addresses.
   explicit Worker(ShareOptions options,
                   const absl::StatusOr<ClientConfig>& config = LoadClientConfig());
 
   // Joins the group, and calls `handle` for each job, on `concurrency` other threads. The worker
-  // renews the job's lock meanwhile. A std::exception is logged, and releases the job.
+  // renews the job's lock meanwhile. If `handle` throws a std::exception, the worker logs it and
+  // releases the job.
   //
   // `on_result` gets the result of each acknowledgement (see AcknowledgementDone), and must not
-  // block. Without it, the worker logs the failed ones.
+  // block. Without `on_result`, the worker logs failed acknowledgements.
   //
   // Returns OK after Stop(), or an error that somebody must correct, such as a denied permission.
   // Before that, it waits for the running jobs and their results, and leaves the group.
   absl::Status Run(JobRunner::Handler handle, JobRunner::ResultHandler on_result = nullptr);
 
-  // Ends Run(), also a later one. Any thread and any signal handler may call it.
+  // Makes the current Run() and any later Run() return. Any thread and any signal handler may call
+  // it.
   void Stop() { is_stopped_ = true; }
 
  private:

@@ -5,7 +5,6 @@
 #include <filesystem>
 
 #include "absl/strings/ascii.h"
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/config/definitions.h"
@@ -101,9 +100,8 @@ absl::StatusOr<ClientConfig> LoadClientConfig(std::string path) {
   if (path.empty()) return ClientConfig();
   std::error_code error;
   if (std::filesystem::is_directory(path, error)) {
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat(path, " is a directory; name a credentials file, such as ", path,
-                                  "/client.toml"));
+    return MakeError(v1::INVALID_CONFIG, path, " is a directory; name a credentials file, such as ",
+                     path, "/client.toml");
   }
   // The client reads the secret files again later, when the working directory may be another one.
   if (const auto absolute = std::filesystem::absolute(path, error); !error) path = absolute;
@@ -121,7 +119,7 @@ absl::StatusOr<ClientConfig> LoadClientConfig(std::string path) {
     config.bootstrap.push_back(ToString(endpoint));
   }
   if (const char* mistake = FindMistake(config)) {
-    return MakeError(v1::INVALID_CONFIG, absl::StrCat(path, ": ", mistake));
+    return MakeError(v1::INVALID_CONFIG, path, ": ", mistake);
   }
   return config;
 }

@@ -13,13 +13,15 @@ namespace conclave::client {
 
 // How a client connects to a cluster and logs in. It comes from a credentials file, which the
 // command line and the Python package read, too (docs/client.md), or a program sets the fields.
-// Empty texts are not set. The default connects without TLS and without a login.
+// An empty string means that a field is not set. The default connects without TLS and without a
+// login.
 struct ClientConfig {
   // The bootstrap addresses, as host:port. They are used if the program passes none.
   std::vector<std::string> bootstrap = {};
-  // Whether to use TLS. nullopt: yes if there is an authority or a login.
+  // Whether to use TLS. nullopt: use TLS if `ca_file` or a login is set.
   std::optional<bool> tls = std::nullopt;
-  // The authorities of the servers, in PEM format. Empty: those of the operating system.
+  // The CA certificates that verify the servers, in PEM format. Empty: the CA certificates of the
+  // operating system.
   std::string ca_file = {};
   // A login with a client certificate and its key, in PEM format.
   std::string cert_file = {};
@@ -33,8 +35,8 @@ struct ClientConfig {
   std::string token = {};
   // The name of the client for quotas, in printable ASCII.
   std::string client_id = {};
-  // A gateway sets this function. It returns the IP address of the gateway's own client, for the
-  // audit log. It is called for each call, on any thread.
+  // Returns the IP address of the original client, for the audit log, like X-Forwarded-For. Only a
+  // gateway sets this function. It is called for each call, on any thread.
   std::function<std::string()> forwarded_for = nullptr;
 
   bool UsesTls() const;
@@ -48,8 +50,9 @@ std::string ClientConfigPathFromEnvironment();
 // Returns conclave/client.toml in $XDG_CONFIG_HOME or ~/.config; empty if that file does not exist.
 std::string UserClientConfigPath();
 
-// Reads and checks the credentials file at `path`. Without a path, it reads the first of the two
-// files above, or returns the default if there is none. Errors are INVALID_CONFIG.
+// Reads and checks the credentials file at `path`. Without a path, it reads the file from
+// ClientConfigPathFromEnvironment() or else UserClientConfigPath(), or returns the default if there
+// is none. Errors are INVALID_CONFIG.
 absl::StatusOr<ClientConfig> LoadClientConfig(std::string path = "");
 
 }  // namespace conclave::client

@@ -8,7 +8,7 @@
 namespace conclave::client {
 
 // Reads the files that `config` names, and returns the settings for a GrpcTransport. The transport
-// follows later changes of these files. Errors are INVALID_CONFIG.
+// reloads these files when they change. Errors are INVALID_CONFIG.
 absl::StatusOr<ClientSecurity> LoadCredentials(const ClientConfig& config);
 
 }  // namespace conclave::client

@@ -10,7 +10,6 @@
 #include <set>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 
 namespace conclave::client {
@@ -30,17 +29,15 @@ absl::StatusOr<std::string> ReadSecret(const std::string& path) {
   std::string secret(kMaxSecretBytes + 1, '\0');
   if (file.is_open()) file.read(secret.data(), static_cast<std::streamsize>(secret.size()));
   if (!file.is_open() || file.bad()) {
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat("cannot read ", path, ": ", std::strerror(errno)));
+    return MakeError(v1::INVALID_CONFIG, "cannot read ", path, ": ", std::strerror(errno));
   }
   secret.resize(static_cast<size_t>(file.gcount()));
   const bool is_too_long = secret.size() > kMaxSecretBytes;
   secret.erase(secret.find_last_not_of("\r\n") + 1);
   if (secret.empty() || is_too_long || secret.find('\n') != std::string::npos) {
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat(path,
-                                  " must contain one line with the password or the token, "
-                                  "of at most 16 KiB"));
+    return MakeError(v1::INVALID_CONFIG, path,
+                     " must contain one line with the password or the token, "
+                     "of at most 16 KiB");
   }
   return secret;
 }

@@ -12,9 +12,9 @@
 #include "client/consumer/consumer_options.h"
 #include "client/consumer/fetch_buffer.h"
 #include "client/consumer/replica_choice.h"
+#include "common/base/random/backoff.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
-#include "common/network/rpc/backoff.h"
 
 namespace conclave::client {
 
@@ -32,9 +32,9 @@ struct AssignedPartition {
   // Increases whenever the position is set or checked, and after an error of the partition.
   // Answers to requests of an older generation are ignored.
   uint64_t generation = 0;
-  // The leader epoch whose log is known to contain the position; nullopt if it is unknown. The
-  // epoch of the last record before the position would not do: in a compacted log that epoch may
-  // end earlier, and the check would report a truncation.
+  // The leader epoch whose log is known to contain the position; nullopt if it is unknown. It is
+  // not always the epoch of the last record read. In a compacted log, that record's epoch may end
+  // before the position, which would look like a truncation.
   std::optional<LeaderEpoch> epoch;
   // True while the consumer asks the leader whether its log contains the position.
   bool checking = false;
@@ -48,7 +48,8 @@ struct AssignedPartition {
     MonotonicTime started_at;
     // The time of `started_at` on the wall clock, in milliseconds since 1970.
     int64_t started_ms = 0;
-    // True if the leader answered late, so that the position is looked up by time instead.
+    // True if the position is looked up by the timestamp `started_ms`. The consumer does that after
+    // a slow answer, so that it does not skip the records that were produced meanwhile.
     bool by_time = false;
   };
   std::optional<EndLookup> end_lookup;
@@ -59,9 +60,9 @@ struct AssignedPartition {
   // The time since which the leader has answered only with storage errors or with errors that are
   // not retriable.
   std::optional<MonotonicTime> refused_since;
-  // Set if `state` is kFailed and Poll() has not returned the error yet.
+  // The error that has stopped the partition, until Poll() has returned it.
   std::optional<absl::Status> failure;
-  // A denial that Poll() has not returned yet, or OK.
+  // An authentication or authorization error that Poll() has not returned yet, or OK.
   absl::Status denial;
 };
 
@@ -77,7 +78,7 @@ class AssignedPartitions {
 
   explicit AssignedPartitions(ConsumerContext& context) : context_(context) {}
 
-  // These methods work like those of Consumer.
+  // Assign() replaces the set of partitions. Seek() sets the position of one partition.
   void Assign(const std::vector<Assignment>& partitions);
   bool Seek(const TopicPartition& name, StartAt start);
 
@@ -86,24 +87,27 @@ class AssignedPartitions {
   // Returns null if the partition is not assigned. The result is valid until Assign().
   AssignedPartition* Find(const TopicPartition& name);
   const AssignedPartition* Find(const TopicPartition& name) const;
-  // Also returns null if the answer to a request of `generation` is outdated.
+  // Returns the partition; null if it is not assigned or its generation has changed. Callers use
+  // this to ignore stale responses.
   AssignedPartition* FindCurrent(const TopicPartition& name, uint64_t generation);
   // Starts a new generation, so that the answers to all running requests are ignored.
   void Invalidate(AssignedPartition& partition) { partition.generation = ++last_generation_; }
 
-  // Drops the fetched records. A negative epoch means that the epoch is unknown.
+  // Sets the partition's position, and drops its fetched records. A negative epoch means that the
+  // epoch is unknown.
   void SetPosition(AssignedPartition& partition, Offset position, LeaderEpoch epoch);
   // Removes the position. PositionFinder sets a new one when the bounds of the log are known.
   void Reset(const TopicPartition& name, AssignedPartition& partition, const absl::Status& why);
   // Stops reading the partition until Seek(), and lets Poll() return the error.
   void Fail(const TopicPartition& name, AssignedPartition& partition, absl::Status why);
-  // Lets Poll() return the denial, and pauses the requests of the partition.
+  // Lets Poll() return the authentication or authorization error, and pauses the requests of the
+  // partition.
   void Deny(AssignedPartition& partition, const absl::Status& denial);
   // Retries, resets or fails the partition after an error of its leader.
   void HandleError(const TopicPartition& name, AssignedPartition& partition,
                    const absl::Status& status);
-  // Returns the next failure or denial that Poll() must return, or OK. A denial counts for all
-  // partitions of its topic.
+  // Removes and returns the next error for Poll(), or OK. An authorization error is returned once
+  // for a topic, not once for each partition.
   absl::Status TakeError();
 
  private:

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "client/base/denial.h"
 #include "client/consumer/fetch_buffer.h"
 #include "client/consumer/unreadable_records.h"
@@ -215,9 +214,8 @@ void Consumer::ServePartitions() {
       answer = context_.metadata.last_failure();
     } else if (now >= it->deadline) {
       const absl::Status& last = context_.metadata.last_failure();
-      answer = MakeError(v1::REQUEST_TIMED_OUT,
-                         absl::StrCat("no broker returned the partitions of topic \"", it->topic,
-                                      "\" in time: ", std::string(last.message())));
+      answer = MakeError(v1::REQUEST_TIMED_OUT, "no broker returned the partitions of topic \"",
+                         it->topic, "\" in time: ", std::string(last.message()));
     } else {
       context_.metadata.Refresh();
       ++it;

@@ -122,7 +122,7 @@ class Consumer {
   // Stops fetching a partition. Poll() returns no records of it until Resume(). Returns false if
   // the partition is not assigned.
   bool Pause(const TopicPartition& partition);
-  // Ends a pause. Returns false if the partition is not assigned.
+  // Resumes fetching a paused partition. Returns false if the partition is not assigned.
   bool Resume(const TopicPartition& partition);
 
   // Looks up an offset of any partition: the log start offset, the high watermark, or the offset
@@ -164,7 +164,7 @@ class Consumer {
   AssignedPartitions partitions_{context_};
   PositionFinder positions_{context_, partitions_, lookup_};
   Fetcher fetcher_{context_, partitions_};
-  // The partition that the next Poll() reads first, so that all partitions get a turn.
+  // The partition that the next Poll() reads first, so that no partition starves.
   TopicPartition first_to_poll_;
   std::optional<PendingPoll> poll_;
   std::list<PendingPartitions> asked_partitions_;

@@ -32,7 +32,7 @@ struct StartAt {
   };
   Kind kind = Kind::kPolicy;
   Offset offset;
-  // Used by kTimestamp, in milliseconds since 1970.
+  // The timestamp at which kTimestamp starts, in milliseconds since 1970.
   int64_t timestamp_ms = 0;
   // Used by kOffset: the leader epoch that PositionEpoch() returned for the position. The consumer
   // uses it to find out whether the log was truncated. -1 if it is unknown; then there is no check.
@@ -108,8 +108,9 @@ struct ConsumerOptions {
   // topic are noticed after this time at the latest.
   Duration metadata_max_age = Duration::Seconds(300);
   // The rack of the consumer, as in the brokers' setting `rack` (client.rack, KIP-392). If a
-  // partition's leader is in another rack, the consumer reads from an in-sync follower in this one.
-  // It reads from the leader while no such follower works. Empty: it always reads from the leader.
+  // partition's leader is in another rack, the consumer reads from an in-sync follower in its own
+  // rack. It reads from the leader while no such follower works. Empty: it always reads from the
+  // leader.
   std::string rack;
   // Receives all events. Called on the executor. The consumer also logs resets and errors.
   std::function<void(const ConsumerEvent&)> on_event;

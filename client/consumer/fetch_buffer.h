@@ -36,7 +36,7 @@ class FetchBuffer {
   // The result of Take().
   struct Taken {
     std::vector<RecordView> records;
-    // Own the memory to which `records` point.
+    // These readers own the memory to which `records` point.
     std::vector<std::shared_ptr<const BatchReader>> keep;
     std::vector<Hole> holes;
     // Set if the record at the position cannot be read, because its batch is malformed. Set only if

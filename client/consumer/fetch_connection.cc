@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 
 namespace conclave::client {
@@ -76,8 +75,7 @@ void FetchConnection::OnMessage(fetch_methods::FetchResponse response) {
 
 void FetchConnection::OnClosed(absl::Status status) {
   if (status.ok()) {
-    status = MakeError(v1::NETWORK_EXCEPTION,
-                       absl::StrCat(endpoint_, " ended the stream; it may be stopping"));
+    status = MakeError(v1::NETWORK_EXCEPTION, endpoint_, " ended the stream; it may be stopping");
   }
   VLOG(1) << "fetch stream from " << endpoint_ << ": " << Describe(status);
   unanswered_since_.reset();

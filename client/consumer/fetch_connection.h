@@ -24,7 +24,7 @@ namespace conclave::client {
 class FetchConnection
     : private ReconnectingStream<v1::FetchRequest, fetch_methods::FetchResponse>::Handler {
  public:
-  // The state of a partition for which the stream was opened. If the state changes, the consumer
+  // The state that a partition had when the stream was opened. If the state changes, the consumer
   // must open a new stream.
   struct Member {
     LeaderEpoch epoch;
@@ -59,17 +59,17 @@ class FetchConnection
   const Members& members() const { return members_; }
   bool open() const { return stream_.is_open(); }
   bool may_open() const { return !stream_.is_pausing(); }
-  // Returns true if the broker is a follower of one of the members.
+  // Returns true if the broker is a follower of one of the stream's partitions.
   bool has_follower() const;
   // Returns true if the last message had an error of a partition. Such an error ends the stream,
   // although the broker can still serve the other partitions.
   bool has_partition_error() const { return has_partition_error_; }
-  // The time of the first Open() since the last message or the last end of a stream; nullopt if
-  // there was none.
+  // Returns the time of the oldest Open() that the broker has not answered; nullopt if there is
+  // none. A message or the end of a stream counts as an answer.
   std::optional<MonotonicTime> unanswered_since() const { return unanswered_since_; }
 
   // Opens a stream and replaces the current one. `request` must contain the same partitions as
-  // `members`. `broker` is expected at the endpoint; kNoBroker if any broker may answer.
+  // `members`. `broker` is the id that the server must have; kNoBroker if any broker may answer.
   void Open(BrokerId broker, const v1::FetchRequest& request, Members members);
   void Close();
   // Stops or resumes reading from the stream. Open() resumes it.

@@ -9,7 +9,6 @@
 #include <optional>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "client/base/denial.h"
 #include "client/consumer/replica_choice.h"
 #include "client/metadata/metadata_cache.h"
@@ -183,10 +182,9 @@ void Fetcher::HandleFetched(FetchConnection& from, const v1::FetchPartitionResul
   }
   const Offset next(std::min(result.next_offset(), result.high_watermark()));
   if (absl::Status status = partition->buffer.Append(batches, next); !status.ok()) {
-    return fail(MakeError(ErrorCodeOf(status),
-                          absl::StrCat("the records of ", ToString(name), " from ", from.endpoint(),
-                                       " are damaged; the consumer fetches them again: ",
-                                       std::string(status.message()))));
+    return fail(MakeError(
+        ErrorCodeOf(status), "the records of ", ToString(name), " from ", from.endpoint(),
+        " are damaged; the consumer fetches them again: ", std::string(status.message())));
   }
   partition->epoch = member->second.epoch;
   partition->pause.Reset();

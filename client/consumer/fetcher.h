@@ -42,8 +42,8 @@ class Fetcher : private FetchConnection::Owner {
   void OnEnded(FetchConnection& from, const absl::Status& status) override;
   void OnMayOpen() override { context_.wake(); }
 
-  // Returns the partitions to fetch, by the broker's address. Adds those with a new leader to the
-  // truncation check instead.
+  // Returns the partitions to fetch, by the broker's address. A partition with a new leader is left
+  // out, and is queued for a log truncation check (KIP-320).
   std::map<std::string, FetchConnection::Members> ChooseBrokers();
   void OpenStream(FetchConnection& connection, const FetchConnection::Members& members);
   void HandleFetched(FetchConnection& from, const v1::FetchPartitionResult& result,
@@ -51,13 +51,13 @@ class Fetcher : private FetchConnection::Owner {
   // Reads the partition from its leader for a while, because a follower has failed.
   void ReturnToLeader(const TopicPartition& name, AssignedPartition& partition,
                       const absl::Status& why);
-  // Calls ReturnToLeader() for all partitions of the stream that its broker follows.
+  // Switches all partitions that this stream reads from a follower back to their leaders.
   void ReturnToLeaders(const FetchConnection& from, const absl::Status& why);
-  // Returns when to refresh the metadata because a stream has just become silent; Never() if all
-  // streams have been silent for long.
+  // Returns when to refresh the metadata next, to detect a leader failover behind a stream that has
+  // just become silent. Returns Never() if all streams have been silent for a long time.
   MonotonicTime NextFailoverCheck() const;
-  // Opens a silent stream to a follower again. Leaves the follower if it has not answered a stream
-  // that was opened at `overdue_before` or earlier.
+  // Reopens a silent stream to a follower. Switches to the leaders if the follower has not answered
+  // a stream that was opened at `overdue_before` or earlier.
   void ProbeFollower(FetchConnection& connection, MonotonicTime overdue_before);
   void RefreshIfAwaitingFollower();
   void Throttle(FetchConnection& connection);

@@ -4,7 +4,6 @@
 #include <map>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "client/base/denial.h"
 #include "common/base/error/error.h"
 #include "common/network/rpc/client.h"
@@ -78,10 +77,8 @@ void OffsetLookup::Step() {
     if (entry->deadline <= now || IsFinal(*entry, now)) {
       const absl::Status why =
           entry->last_error.ok()
-              ? MakeError(v1::REQUEST_TIMED_OUT,
-                          absl::StrCat(
-                              "the leader of ", ToString(entry->query.partition),
-                              " was not found or did not return its offsets before the deadline"))
+              ? MakeError(v1::REQUEST_TIMED_OUT, "the leader of ", ToString(entry->query.partition),
+                          " was not found or did not return its offsets before the deadline")
               : entry->last_error;
       Finish(entry, why);
       continue;

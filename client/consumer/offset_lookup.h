@@ -14,10 +14,10 @@
 #include "client/metadata/metadata_cache.h"
 #include "common/base/executor/executor.h"
 #include "common/base/executor/lifetime.h"
+#include "common/base/random/backoff.h"
 #include "common/base/random/random.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
-#include "common/network/rpc/backoff.h"
 #include "common/network/transport/transport.h"
 #include "conclave/v1/fetch.pb.h"
 
@@ -26,7 +26,7 @@ namespace conclave::client {
 struct OffsetQuery {
   TopicPartition partition;
   v1::OffsetSpec spec = v1::OFFSET_SPEC_LATEST;
-  // Used by OFFSET_SPEC_TIMESTAMP, in milliseconds since 1970.
+  // The timestamp to search for with OFFSET_SPEC_TIMESTAMP, in milliseconds since 1970.
   int64_t timestamp_ms = 0;
 };
 
@@ -57,7 +57,7 @@ class OffsetLookup {
   // Looks up an offset. Retries until `deadline`, and then passes the last error to `done`. Fails
   // earlier after an error that is not retriable, or after 30 seconds of storage errors.
   void Ask(OffsetQuery query, MonotonicTime deadline, Done done);
-  // Call this when the metadata has changed.
+  // Resumes the waiting lookups. Call this when the metadata has changed.
   void Wake();
 
  private:

@@ -66,11 +66,9 @@ void PositionFinder::CheckTopics() {
       partitions_.Invalidate(partition);
       continue;
     }
-    partitions_.Reset(
-        name, partition,
-        MakeError(v1::UNKNOWN_TOPIC_ID,
-                  absl::StrCat("topic \"", name.topic,
-                               "\" was deleted and created again; its offsets start again at 0")));
+    partitions_.Reset(name, partition,
+                      MakeError(v1::UNKNOWN_TOPIC_ID, "topic \"", name.topic,
+                                "\" was deleted and created again; its offsets start again at 0"));
   }
   for (const ConsumerEvent& event : events) context_.Report(event);
 }
@@ -84,12 +82,10 @@ bool PositionFinder::CheckDeleted(const TopicPartition& name, AssignedPartition&
   if (context_.Now() < *topic.unknown_since + context_.options.unknown_topic_timeout) return false;
   partitions_.Fail(
       name, partition,
-      MakeError(
-          v1::UNKNOWN_TOPIC_OR_PARTITION,
-          absl::StrCat(ToString(name), ": topic \"", name.topic, "\" (id ",
-                       partition.topic_id.ToString(),
-                       ") was deleted. Assign other partitions, or create the topic again and "
-                       "seek to the offset where reading is to start")));
+      MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION, ToString(name), ": topic \"", name.topic, "\" (id ",
+                partition.topic_id.ToString(),
+                ") was deleted. Assign other partitions, or create the topic again and "
+                "seek to the offset where reading is to start"));
   return true;
 }
 
@@ -105,10 +101,9 @@ void PositionFinder::StartLookups() {
 
 void PositionFinder::LookUp(const TopicPartition& name, AssignedPartition& partition) {
   if (name.partition.value() < 0) {
-    return partitions_.Fail(
-        name, partition,
-        MakeError(v1::INVALID_PARTITIONS,
-                  absl::StrCat(ToString(name), " does not exist; the first partition is 0")));
+    return partitions_.Fail(name, partition,
+                            MakeError(v1::INVALID_PARTITIONS, ToString(name),
+                                      " does not exist; the first partition is 0"));
   }
   OffsetQuery query{name, v1::OFFSET_SPEC_EARLIEST, 0};
   StartAt start = partition.start;
@@ -202,13 +197,12 @@ void PositionFinder::Skip(const TopicPartition& name, AssignedPartition& partiti
                           const OffsetAnswer& bounds) {
   const Offset from = partition.reset_from;
   const int64_t count = bounds.log_start.value() - from.value();
-  const absl::Status why = MakeError(
-      v1::OFFSET_OUT_OF_RANGE,
-      absl::StrCat(count, count == 1 ? " offset of " : " offsets of ", ToString(name),
-                   ", starting at offset ", from.value(),
-                   ", were deleted by retention or delete-records before the consumer read them; "
-                   "it continues at the log start offset, ",
-                   bounds.log_start.value()));
+  const absl::Status why =
+      MakeError(v1::OFFSET_OUT_OF_RANGE, count, count == 1 ? " offset of " : " offsets of ",
+                ToString(name), ", starting at offset ", from.value(),
+                ", were deleted by retention or delete-records before the consumer read them; "
+                "it continues at the log start offset, ",
+                bounds.log_start.value());
   LOG(WARNING) << why.message();
   partition.resetting = false;
   partitions_.SetPosition(partition, bounds.log_start, bounds.leader_epoch);
@@ -227,9 +221,8 @@ void PositionFinder::SetByPolicy(const TopicPartition& name, AssignedPartition& 
                                         std::string(partition.reset_reason.message()), ")");
     return partitions_.Fail(
         name, partition,
-        MakeError(v1::OFFSET_OUT_OF_RANGE,
-                  absl::StrCat(ToString(name), ": ", what, ", and the reset policy is none; ",
-                               bounds, "; choose an offset to continue at")));
+        MakeError(v1::OFFSET_OUT_OF_RANGE, ToString(name), ": ", what,
+                  ", and the reset policy is none; ", bounds, "; choose an offset to continue at"));
   }
   partition.resetting = false;
   const Offset position = PositionOf(answer);

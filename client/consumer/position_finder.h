@@ -24,7 +24,8 @@ class PositionFinder {
   PositionFinder(ConsumerContext& context, AssignedPartitions& partitions, OffsetLookup& lookup)
       : context_(context), partitions_(partitions), lookup_(lookup) {}
 
-  // Compares the partitions with the metadata. Call this before StartLookups().
+  // Checks the metadata for assigned topics that are missing, deleted or recreated. Call this
+  // before StartLookups().
   void CheckTopics();
   void StartLookups();
 

@@ -6,9 +6,6 @@
 namespace conclave::client {
 namespace {
 
-constexpr Duration kFirstPause = Duration::Seconds(2);
-constexpr Duration kLongestPause = Duration::Seconds(30);
-
 bool IsInRack(const MetadataCache& metadata, BrokerId id, const std::string& rack) {
   const MetadataCache::Broker* broker = metadata.FindBroker(id);
   return broker != nullptr && broker->rack == rack;
@@ -54,9 +51,8 @@ bool ReplicaChoice::AwaitsFollower(const MetadataCache& metadata, const TopicPar
 
 void ReplicaChoice::OnFollowerFailed(MonotonicTime now) {
   // A good answer does not reset the pause, because a follower may fail soon after each first one.
-  const bool has_recovered = failures_ == 0 || now >= retry_at_ + kLongestPause;
-  pause_ = has_recovered ? kFirstPause : std::min(pause_ * 2, kLongestPause);
-  retry_at_ = now + pause_;
+  if (now >= retry_at_ + kLongestPause) backoff_.Reset();
+  retry_at_ = now + backoff_.Next();
   ++failures_;
 }
 

@@ -6,6 +6,7 @@
 
 #include "client/base/topic_partition.h"
 #include "client/metadata/metadata_cache.h"
+#include "common/base/random/backoff.h"
 #include "common/base/types/time.h"
 
 namespace conclave::client {
@@ -20,19 +21,22 @@ class ReplicaChoice {
   const std::string* ChooseFollower(const MetadataCache& metadata, const TopicPartition& name,
                                     const std::string& rack, MonotonicTime now) const;
 
-  // Returns true if the leader is in another rack, and `rack` may have a replica but has none that
-  // is in sync. Only newer metadata can then show that the consumer can return to its rack.
+  // Returns true if the consumer reads from a leader in another rack while it waits for a replica
+  // in `rack` to join the ISR. Only a metadata refresh can show that change.
   static bool AwaitsFollower(const MetadataCache& metadata, const TopicPartition& name,
                              const std::string& rack);
 
-  // Starts the pause. If the rack has several followers, the next attempt uses another one.
+  // Starts a pause during which the consumer reads from the leader. If the rack has several
+  // followers, the next attempt uses another follower.
   void OnFollowerFailed(MonotonicTime now);
-  // The end of the last pause.
+  // The time from which the consumer may try a follower again after a failure.
   MonotonicTime retry_at() const { return retry_at_; }
 
  private:
+  static constexpr Duration kLongestPause = Duration::Seconds(30);
+
   size_t failures_ = 0;
-  Duration pause_;
+  Backoff backoff_{Duration::Seconds(2), kLongestPause};
   MonotonicTime retry_at_;
 };
 

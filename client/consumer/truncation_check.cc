@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "absl/status/status.h"
-#include "absl/strings/str_cat.h"
 #include "client/consumer/consumer_options.h"
 #include "common/base/error/error.h"
 #include "common/base/types/time.h"
@@ -93,14 +92,13 @@ void TruncationCheck::HandleEpochEnd(const TopicPartition& name, AssignedPartiti
 void TruncationCheck::HandleTruncation(const TopicPartition& name, AssignedPartition& partition,
                                        LeaderEpoch leader, Offset end) {
   const Offset position = partition.buffer.position();
-  const absl::Status why = MakeError(
-      v1::LOG_TRUNCATED,
-      absl::StrCat(ToString(name), ": the consumer's position is ", position.value(),
-                   ", but the leader of epoch ", leader.value(),
-                   " has lost the records from offset ", end.value(),
-                   " on, because a replica that was not in sync became leader. To continue with "
-                   "the records that are there now, seek to offset ",
-                   end.value()));
+  const absl::Status why =
+      MakeError(v1::LOG_TRUNCATED, ToString(name), ": the consumer's position is ",
+                position.value(), ", but the leader of epoch ", leader.value(),
+                " has lost the records from offset ", end.value(),
+                " on, because a replica that was not in sync became leader. To continue with "
+                "the records that are there now, seek to offset ",
+                end.value());
   if (context_.options.reset == ResetPolicy::kNone) return partitions_.Fail(name, partition, why);
   LOG(WARNING) << "the position of " << ToString(name) << " moves back from " << position << " to "
                << end << ": " << Describe(why);

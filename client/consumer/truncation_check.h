@@ -24,8 +24,8 @@ class TruncationCheck {
   TruncationCheck(ConsumerContext& context, AssignedPartitions& partitions)
       : context_(context), partitions_(partitions) {}
 
-  // Adds a partition to the next request for the leader at `endpoint`. The partition must have an
-  // epoch. It is `checking` until the answer arrives.
+  // Adds a partition to the next request for the leader at `endpoint`. The leader epoch of its
+  // position must be known. `partition.checking` is true until the answer arrives.
   void Add(const TopicPartition& name, AssignedPartition& partition, LeaderEpoch leader,
            const std::string& endpoint);
   // Sends one request to each leader for which partitions were added.

@@ -18,8 +18,8 @@ constexpr char kPayloadUrl[] = "conclave.client.UnreadableRecords";
 }  // namespace
 
 absl::Status UnreadableError(const UnreadableRecords& records, const absl::Status& why) {
-  absl::Status status = MakeError(ErrorCodeOf(why), absl::StrCat(ToString(records.partition), ": ",
-                                                                 std::string(why.message())));
+  absl::Status status =
+      MakeError(ErrorCodeOf(why), ToString(records.partition), ": ", std::string(why.message()));
   // The topic comes last, so that the parser accepts every name.
   status.SetPayload(
       kPayloadUrl,

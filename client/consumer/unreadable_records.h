@@ -10,9 +10,9 @@
 
 namespace conclave::client {
 
-// Records that are in the log but that no consumer can read, because their batch is malformed. Its
-// checksum is right, so every replica has it like this. Brokers refuse such batches; releases
-// before that check may have stored some.
+// Describes records that are in the log but that no consumer can read, because their batch is
+// malformed. The checksum is valid, so the batch was produced that way, and all replicas have the
+// same bytes. Brokers refuse such batches; releases before that check may have stored some.
 struct UnreadableRecords {
   TopicPartition partition;
   // The offsets [from, to). To skip the records, seek to `to`.

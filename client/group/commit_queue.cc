@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstddef>
 
-#include "absl/strings/str_cat.h"
 #include "client/base/topic_partition.h"
 #include "common/base/error/error.h"
 #include "common/network/rpc/group_methods.h"
@@ -91,9 +90,8 @@ absl::Status CommitQueue::ApplyCommitResults(const v1::CommitOffsetsResponse& re
     held_.NoteCommitted(name, offset->second, generation);
   }
   if (first.ok() && answered < sent.size()) {
-    return MakeError(v1::UNKNOWN_SERVER_ERROR,
-                     absl::StrCat("the coordinator returned results for ", answered, " of ",
-                                  sent.size(), " offsets; commit again"));
+    return MakeError(v1::UNKNOWN_SERVER_ERROR, "the coordinator returned results for ", answered,
+                     " of ", sent.size(), " offsets; commit again");
   }
   return first;
 }

@@ -18,8 +18,8 @@
 
 namespace conclave::client {
 
-// Sends the commits of a group member. Only one commit runs at a time, because of two parallel
-// commits the older one could be applied last. All commits that wait share the next request.
+// Sends the commits of a group member. Only one commit runs at a time, because an older commit
+// could otherwise overwrite a newer commit. All commits that wait share the next request.
 //
 // Use and destroy the object on the executor. The arguments of the constructor must outlive it.
 class CommitQueue {
@@ -30,8 +30,8 @@ class CommitQueue {
     kConsumed,         // The offsets of consumed records must be committed, too.
   };
 
-  // `on_answered` runs after the callbacks of each request. The queue of a transactional member
-  // sends nothing.
+  // `on_answered` runs after the callbacks of each request. With `transactional`, the queue sends
+  // nothing, because the producer commits the offsets.
   CommitQueue(bool transactional, HeldPartitions& held, CoordinatorCaller& caller,
               Membership& membership, std::function<void()> on_answered)
       : transactional_(transactional),
@@ -40,12 +40,12 @@ class CommitQueue {
         membership_(membership),
         on_answered_(std::move(on_answered)) {}
 
-  // Retries until `deadline`, and passes the first error to `done`. If there is nothing to commit,
-  // `done` may run before this method returns.
+  // Commits the offsets that `scope` selects. Retries until `deadline`, and passes the first error
+  // to `done`. If there is nothing to commit, `done` may run before this method returns.
   void Commit(Scope scope, MonotonicTime deadline, Done done);
   // Fails the commits that have not been sent.
   void FailWaiting(const absl::Status& why);
-  // Returns a request of the member without offsets.
+  // Returns a commit request that identifies the member and has no offsets yet.
   v1::CommitOffsetsRequest NewCommit() const;
 
   bool is_running() const { return committing_; }

@@ -15,9 +15,9 @@
 #include "common/base/error/error.h"
 #include "common/base/executor/executor.h"
 #include "common/base/executor/lifetime.h"
+#include "common/base/random/backoff.h"
 #include "common/base/random/random.h"
 #include "common/base/types/time.h"
-#include "common/network/rpc/backoff.h"
 #include "common/network/rpc/client.h"
 #include "common/network/rpc/method.h"
 #include "common/network/transport/transport.h"
@@ -46,7 +46,8 @@ class CoordinatorCaller {
     std::vector<std::string> bootstrap;
     // How long the caller waits for the answer of one broker.
     Duration attempt_timeout = Duration::Seconds(5);
-    // If true, `group` is a transactional id.
+    // If true, the caller looks for a transaction coordinator, and the constructor's `group` is a
+    // transactional id.
     bool is_for_transactions = false;
   };
 
@@ -58,10 +59,10 @@ class CoordinatorCaller {
   // The number of failed attempts of Call() that the coordinator may have executed.
   uint64_t unclear_attempts() const { return unclear_attempts_; }
 
-  // Passes the coordinator's address, as host:port, to `done`; immediately if it is known. `done`
-  // gets an error that is not retriable at once. Otherwise it gets the last error when no further
-  // attempt fits before the deadline. If a broker does not answer, this can be late by about
-  // `attempt_timeout`.
+  // Passes the coordinator's address, as host:port, to `done`; immediately if it is known. A
+  // non-retriable error goes to `done` at once. After retriable errors, `done` gets the last error
+  // when no further attempt fits before the deadline. If a broker does not answer, this can be late
+  // by about `attempt_timeout`.
   void Find(MonotonicTime deadline, Done<std::string> done);
   // Reports that a request to the coordinator at `endpoint` failed. Depending on the error the next
   // Find() looks for the coordinator again. The caller of this method must pause before a retry.

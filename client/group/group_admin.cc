@@ -3,10 +3,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "client/admin/broker_answers.h"
 #include "common/base/error/error.h"
-#include "common/network/rpc/backoff.h"
+#include "common/base/random/backoff.h"
 #include "common/network/rpc/call_nodes.h"
 #include "common/network/rpc/client.h"
 #include "common/network/rpc/failover_caller.h"
@@ -89,9 +88,8 @@ void GroupAdmin::Describe(std::string group, Done<v1::GroupDescription> done) {
             group_methods::kDescribeGroups, std::move(request), deadline,
             [](const v1::DescribeGroupsResponse& response) {
               if (response.groups_size() == 1) return StatusFromError(response.groups(0).error());
-              return MakeError(v1::UNKNOWN_SERVER_ERROR,
-                               absl::StrCat("the coordinator described ", response.groups_size(),
-                                            " groups instead of the requested one"));
+              return MakeError(v1::UNKNOWN_SERVER_ERROR, "the coordinator described ",
+                               response.groups_size(), " groups instead of the requested one");
             },
             [done = std::move(done)](absl::StatusOr<v1::DescribeGroupsResponse> response) mutable {
               if (!response.ok()) return done(response.status());
@@ -188,11 +186,9 @@ void GroupAdmin::ListAt(std::shared_ptr<Listing> listing,
           if (response.ok()) {
             for (const auto& group : response->groups()) listing->groups[group.group()] = group;
           } else {
-            listing->failures[id.value()] =
-                MakeError(ErrorCodeOf(response.status()),
-                          absl::StrCat("broker ", id.value(),
-                                       " did not return the groups that it coordinates: ",
-                                       response.status().message()));
+            listing->failures[id.value()] = MakeError(
+                ErrorCodeOf(response.status()), "broker ", id.value(),
+                " did not return the groups that it coordinates: ", response.status().message());
           }
         }
         Listed(listing);

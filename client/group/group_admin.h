@@ -78,8 +78,9 @@ class GroupAdmin {
   // only if the cluster does not return its list of brokers.
   void ListAvailable(v1::ListGroupsRequest request, Done<AvailableGroups> done);
 
-  // These methods show, set and delete the progress of a share group; see share.proto. The two
-  // changes fail with NON_EMPTY_GROUP if the group has members. Check the error of each item, too.
+  // These methods show, set and delete the progress of a share group; see share.proto.
+  // ResetShareOffsets and DeleteShareOffsets fail with NON_EMPTY_GROUP if the group has members.
+  // Check the error of each item, too.
   void DescribeShareOffsets(v1::DescribeShareOffsetsRequest request,
                             Done<v1::DescribeShareOffsetsResponse> done);
   void ResetShareOffsets(v1::ResetShareOffsetsRequest request,
@@ -104,7 +105,7 @@ class GroupAdmin {
   Executor& executor_;
   Random random_;
   ClusterCaller cluster_;
-  // The callers, by group.
+  // The objects that send requests to each group's coordinator, by group id.
   std::map<std::string, std::unique_ptr<CoordinatorCaller>> callers_;
   Lifetime lifetime_;
 };

@@ -334,11 +334,11 @@ void GroupConsumer::LeaveForIdleness() {
                       leaving_ = false;
                       if (std::exchange(rejoin_, false)) Subscribe(topics_);
                     }));
-  Drop(MakeError(v1::UNKNOWN_MEMBER_ID,
-                 absl::StrCat("Poll was not called for ", pacer_.interval().milliseconds(),
-                              " ms (max_poll_interval), so the member left group ", options_.group,
-                              "; the next Poll joins the group again; process fewer records per "
-                              "Poll, or increase the interval")));
+  Drop(MakeError(v1::UNKNOWN_MEMBER_ID, "Poll was not called for ",
+                 pacer_.interval().milliseconds(),
+                 " ms (max_poll_interval), so the member left group ", options_.group,
+                 "; the next Poll joins the group again; process fewer records per "
+                 "Poll, or increase the interval"));
 }
 
 void GroupConsumer::Report(GroupEvent event) {

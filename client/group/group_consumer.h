@@ -36,7 +36,7 @@ namespace conclave::client {
 // (KIP-848).
 //
 // A partition is read from the group's committed offset. If there is none, the reset policy
-// decides; it is never used because the coordinator or a leader is unreachable.
+// decides; an unreachable coordinator or leader never triggers the policy.
 //
 // Records that one Poll() returned count as consumed at the next Poll() or Commit(). Only offsets
 // of consumed records are committed. If the process crashes, the group reads the other records
@@ -68,11 +68,12 @@ class GroupConsumer : private Membership::Owner, private Reconciler::Owner {
   // Joins the group, or changes the topics that this member reads.
   void Subscribe(std::vector<std::string> topics);
 
-  // Like Consumer::Poll(), for the partitions that the member owns. Also fails if the coordinator
-  // refuses the member (for example with GROUP_MAX_SIZE_REACHED or UNRELEASED_INSTANCE_ID), until
-  // Subscribe() is called again. A deleted topic is not an error but an event, because the group
-  // continues without it. After a refused login or a missing permission, no Subscribe() is needed:
-  // a Poll() that comes at least a second after the error tries to join again.
+  // Returns records of the partitions that the member owns. Besides the errors of Consumer::Poll(),
+  // it fails if the coordinator refuses the member (for example with GROUP_MAX_SIZE_REACHED or
+  // UNRELEASED_INSTANCE_ID), until Subscribe() is called again. A deleted topic is not an error but
+  // an event, because the group continues without it. After a refused login or a missing
+  // permission, no Subscribe() is needed: a Poll() that comes at least a second after the error
+  // tries to join again.
   void Poll(size_t max_records, MonotonicTime deadline,
             absl::AnyInvocable<void(Consumer::PollResult)> done);
 
@@ -92,8 +93,8 @@ class GroupConsumer : private Membership::Owner, private Reconciler::Owner {
   absl::StatusOr<v1::CommitOffsetsRequest> OffsetsForTransaction();
   // Call this after the transaction with these offsets has committed.
   void TransactionCommitted(const v1::CommitOffsetsRequest& offsets);
-  // Returns to the committed offsets of the group, and reports the partitions as assigned again.
-  // Call this after every transaction that has not committed for certain.
+  // Seeks back to the committed offsets of the group, and reports the partitions as assigned again.
+  // Call this after every transaction that was aborted or has an unknown outcome.
   void Rewind();
 
   // Commits the consumed records if `auto_commit` is set, and leaves the group. Call Commit()
@@ -101,12 +102,13 @@ class GroupConsumer : private Membership::Owner, private Reconciler::Owner {
   // its session times out. `done` gets the first error. Even after an error the consumer is closed
   // and can only be destroyed.
   void Close(Done done);
-  // Like Close() without `auto_commit`, for a program that could not process records after all.
+  // Leaves the group without committing the consumed records. Use it if the program has failed to
+  // process them.
   void CloseWithoutCommit(Done done);
 
   // The partitions that Poll() reads.
   std::vector<TopicPartition> Owned() const { return held_.Active(); }
-  // These methods work like those of Consumer.
+  // These methods look up offsets and partitions; Consumer documents them.
   std::optional<Offset> Position(const TopicPartition& partition) const;
   std::optional<Offset> HighWatermark(const TopicPartition& partition) const;
   void ListOffsets(OffsetQuery query, MonotonicTime deadline, OffsetLookup::Done done);
@@ -141,7 +143,8 @@ class GroupConsumer : private Membership::Owner, private Reconciler::Owner {
   ConsumerOptions OptionsOfConsumer();
   void PollConsumer(size_t max_records, MonotonicTime deadline);
   void Polled(size_t max_records, MonotonicTime deadline, Consumer::PollResult result);
-  // Returns `refusal_`, for a Poll() that fails with it.
+  // Returns the error with which the coordinator has refused this member, so that Poll() can report
+  // it.
   absl::Status ReportRefusal();
   void StartClosing(bool commits_consumed, Done done);
   void Drop(const absl::Status& why);
@@ -178,7 +181,8 @@ class GroupConsumer : private Membership::Owner, private Reconciler::Owner {
   bool leaving_ = false;
   bool rejoin_ = false;
   absl::Status refusal_;
-  // The time at which the member tries to join again, after Poll() has returned a denial.
+  // The time at which the member tries to join again, after Poll() has returned an authentication
+  // or authorization error.
   MonotonicTime rejoin_at_ = MonotonicTime::Never();
   TimerId auto_commit_timer_;
   Lifetime lifetime_;

@@ -37,8 +37,8 @@ struct GroupEvent {
 };
 
 struct GroupConsumerOptions {
-  // The options of the partitions' consumer. The reset policy applies to partitions for which the
-  // group has no committed offset.
+  // The options of the underlying Consumer, which fetches the records. The reset policy applies to
+  // partitions for which the group has no committed offset.
   ConsumerOptions consumer;
   std::string group;
   // A name that 'conclave group describe' shows.

@@ -33,30 +33,33 @@ class HeldPartitions {
   // Adds a partition with the group's committed offset. Call AssignConsumer() afterwards.
   void Add(const TopicPartition& name, TopicId id, const v1::CommittedOffset& answer);
   void AssignConsumer();
-  // Stops reading the partitions that are not in `target`. Returns false if it has stopped none.
+  // Stops reading the partitions that are not in `target`. Returns true if it has stopped any
+  // partition.
   bool RevokeAllBut(const GroupPartitions& target);
   // Forgets a partition. Returns true if it has uncommitted records; `why` explains to the
   // application why it can no longer commit them.
   bool Remove(const TopicPartition& name, const absl::Status& why);
   // Forgets all partitions, returns them, and starts a new generation.
   std::vector<TopicPartition> LoseAll(const absl::Status& why);
-  // Forgets everything but the positions that the reset policy chose.
+  // Drops all partitions, so that they restart at their committed offsets. Remembers only the
+  // uncommitted start positions that auto.offset.reset chose.
   void Rewind();
 
   // Increases when the member loses all partitions. Callbacks of an older generation are ignored.
   uint64_t generation() const { return generation_; }
   bool contains(const TopicPartition& name) const { return held_.contains(name); }
-  // Includes partitions that are being revoked.
+  // Returns all owned partitions, including those that are being revoked.
   GroupPartitions All() const;
   std::vector<TopicPartition> Active() const { return Names(/*revoked=*/false); }
   std::vector<TopicPartition> Revoked() const { return Names(/*revoked=*/true); }
 
   // --- Progress ---
 
-  // Returns true if the reset policy has chosen a position, which the member must commit.
+  // Applies an event of the Consumer. Returns true if the reset policy has chosen a position, which
+  // the member must commit.
   bool HandleEvent(const ConsumerEvent& event);
-  // Notes records that Poll() returns. They count as outstanding (still in use by the application)
-  // until CountAsConsumed().
+  // Remembers the records that Poll() returns. They count as outstanding (still in use by the
+  // application) until CountAsConsumed().
   void NoteReturned(const PartitionRecords& part);
   void CountAsConsumed();
   void ForgetConsumed();
@@ -65,12 +68,12 @@ class HeldPartitions {
 
   // --- Commits ---
 
-  // Adds the uncommitted offsets to `request` and returns them. Without `consumed`, it adds only
-  // positions that the reset policy chose.
+  // Adds the uncommitted offsets to `request` and returns them. If `consumed` is false, it adds
+  // only positions that the reset policy chose.
   Offsets AddToCommit(bool consumed, v1::CommitOffsetsRequest& request) const;
   // Notes the success of a commit that was sent in `generation`.
   void NoteCommitted(const TopicPartition& name, Offset offset, uint64_t generation);
-  // Adds the offsets of all records that Poll() has returned.
+  // Adds the offsets of all records that Poll() has returned to a transaction's offset commit.
   void AddToTransaction(v1::CommitOffsetsRequest& request) const;
   void TransactionCommitted(const v1::CommitOffsetsRequest& offsets);
   std::optional<Offset> LastCommitted(const TopicPartition& partition) const;

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/types/uuid.h"
 #include "common/network/rpc/group_methods.h"
@@ -99,11 +98,10 @@ void Membership::Leave(MonotonicTime deadline, absl::AnyInvocable<void(absl::Sta
     return;
   }
   leave_timer_ = executor_.PostAt(deadline, lifetime_.Guard([this] {
-    FinishLeaving(MakeError(
-        v1::REQUEST_TIMED_OUT,
-        absl::StrCat("the coordinator of group ", caller_.group(),
-                     " could not be notified that member ", member_id_,
-                     " leaves; it reassigns the partitions when the member's session times out")));
+    FinishLeaving(
+        MakeError(v1::REQUEST_TIMED_OUT, "the coordinator of group ", caller_.group(),
+                  " could not be notified that member ", member_id_,
+                  " leaves; it reassigns the partitions when the member's session times out"));
   }));
   if (!stream_.is_open()) return Connect();
   v1::MemberMessage message;
@@ -223,9 +221,8 @@ void Membership::SendHeartbeat() {
   const Duration patience = std::min(options_.session_timeout / 2, Duration::Seconds(5));
   if (silence >= std::max(patience, heartbeat_interval_ * 3)) {
     stream_.Close();
-    return Ended(MakeError(
-        v1::NETWORK_EXCEPTION,
-        absl::StrCat(stream_.endpoint(), " has sent nothing for ", silence.milliseconds(), " ms")));
+    return Ended(MakeError(v1::NETWORK_EXCEPTION, stream_.endpoint(), " has sent nothing for ",
+                           silence.milliseconds(), " ms"));
   }
   if (stream_accepted_ && state_ == State::kMember) {
     v1::MemberMessage message;

@@ -34,7 +34,7 @@ class PollPacer {
   Duration work_limit_ = Duration::Infinite();
   size_t records_ = 0;
   std::optional<MonotonicTime> returned_at_;
-  // The limit for one Poll(). There is none until the program has been too slow once.
+  // The maximum number of records for one Poll(); nullopt until the program has been too slow once.
   std::optional<size_t> max_records_;
 };
 

@@ -4,7 +4,6 @@
 #include <iterator>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "client/base/denial.h"
 #include "common/base/error/error.h"
 #include "common/network/rpc/group_methods.h"
@@ -87,11 +86,10 @@ void Reconciler::FinishRevocation(const std::vector<TopicPartition>& partitions,
   absl::Status status = committed;
   for (const TopicPartition& name : partitions) {
     const absl::Status why =
-        MakeError(v1::STALE_MEMBER_EPOCH,
-                  absl::StrCat("the member had to give up ", ToString(name),
-                               " before its records were committed, so group ", options_.group,
-                               " will read them again; commit before the next Poll, and within "
-                               "half of the rebalance timeout"));
+        MakeError(v1::STALE_MEMBER_EPOCH, "the member had to give up ", ToString(name),
+                  " before its records were committed, so group ", options_.group,
+                  " will read them again; commit before the next Poll, and within "
+                  "half of the rebalance timeout");
     if (held_.Remove(name, why)) status.Update(why);
   }
   shares_deadline_ = false;

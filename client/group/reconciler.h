@@ -16,10 +16,10 @@
 #include "client/group/membership.h"
 #include "common/base/executor/executor.h"
 #include "common/base/executor/lifetime.h"
+#include "common/base/random/backoff.h"
 #include "common/base/random/random.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
-#include "common/network/rpc/backoff.h"
 #include "conclave/v1/group.pb.h"
 
 namespace conclave::client {
@@ -34,9 +34,10 @@ class Reconciler {
   class Owner {
    public:
     virtual ~Owner() = default;
-    // Returns false while the member is not in the group, or leaves it. No new step begins then.
+    // Returns false while the member is not in the group, or leaves it. The reconciler then starts
+    // and revokes no partitions.
     virtual bool IsMember() const = 0;
-    // The owner may call the reconciler again from this method.
+    // Passes an event to the application. The owner may call the reconciler again from this method.
     virtual void Report(GroupEvent event) = 0;
     // Called when the member lacks the permission to fetch committed offsets.
     virtual void OnDenied(const absl::Status& why) = 0;
@@ -96,9 +97,9 @@ class Reconciler {
   uint64_t last_token_ = 0;
   Backoff start_pause_{Duration::Milliseconds(50), Duration::Seconds(1)};
   bool revoking_ = false;
-  // The time until which revoked partitions wait for their outstanding records.
+  // The deadline for the application to finish processing the records of revoked partitions.
   MonotonicTime revoke_by_;
-  // True if partitions that are revoked now share `revoke_by_`, instead of setting a new time.
+  // True if further revocations use the existing deadline `revoke_by_` instead of a new deadline.
   bool shares_deadline_ = false;
   TimerId revoke_timer_;
   Lifetime lifetime_;

@@ -13,19 +13,22 @@ namespace conclave::client {
 // up their partition. Commit() must not report success for them. Not thread-safe.
 class UncommittedRecords {
  public:
-  // Adds the records of a partition below `end`. `why` is the error for Commit().
+  // Notes that the partition's records below offset `end` could not be committed. `why` is the
+  // error for Commit().
   void Add(const TopicPartition& partition, Offset end, absl::Status why);
-  // Reports a successful commit. It may cover the records, if the member has read them again.
+  // Reports a successful commit. The commit may include the remembered records, if the member has
+  // regained the partition and read them again.
   void Committed(const TopicPartition& partition, Offset offset);
 
   // Returns the error for a Commit(); OK if no records are uncommitted.
   absl::Status Report();
-  // Returns the same, but the records do not count as reported.
+  // Returns an error if any records could not be committed. Unlike Report(), it does not mark them
+  // as reported.
   absl::Status Check() const {
     return partitions_.empty() ? absl::OkStatus() : partitions_.begin()->second.why;
   }
-  // Forgets the records for which Report() has returned an error. Poll() calls this, so that a
-  // retry of Commit() fails again, but the commit of later records does not.
+  // Forgets the records for which Report() has returned an error. Poll() calls this. A retry of
+  // Commit() therefore fails until the next Poll(), and later commits can succeed.
   void ForgetReported();
 
  private:

@@ -6,7 +6,6 @@
 #include <set>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "client/base/option_check.h"
 #include "common/base/error/error.h"
 #include "common/network/rpc/client.h"
@@ -29,10 +28,9 @@ absl::Status DoubtIn(const v1::GetMetadataResponse& response) {
 // controllers.
 absl::Status ExplainFailure(const absl::Status& failure) {
   if (ErrorCodeOf(failure) != v1::UNSUPPORTED_VERSION) return failure;
-  return MakeError(v1::UNSUPPORTED_VERSION,
-                   absl::StrCat(failure.message(),
-                                ". The address may belong to a controller; use the addresses of "
-                                "brokers"));
+  return MakeError(v1::UNSUPPORTED_VERSION, failure.message(),
+                   ". The address may belong to a controller; use the addresses of "
+                   "brokers");
 }
 
 MetadataCache::Partition PartitionOf(const v1::PartitionMetadata& metadata) {
@@ -165,10 +163,9 @@ absl::Status MetadataCache::CheckAnswer(const v1::GetMetadataResponse& response)
         "client if the cluster was replaced");
   }
   if (response.metadata_index() < index_) {
-    return MakeError(
-        v1::METADATA_BEHIND,
-        absl::StrCat("the broker's metadata is older (index ", response.metadata_index(),
-                     ") than the client's (index ", index_, "); the client asks another broker"));
+    return MakeError(v1::METADATA_BEHIND, "the broker's metadata is older (index ",
+                     response.metadata_index(), ") than the client's (index ", index_,
+                     "); the client asks another broker");
   }
   return absl::OkStatus();
 }

@@ -15,10 +15,10 @@
 #include "client/base/topic_partition.h"
 #include "common/base/executor/executor.h"
 #include "common/base/executor/lifetime.h"
+#include "common/base/random/backoff.h"
 #include "common/base/random/random.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
-#include "common/network/rpc/backoff.h"
 #include "common/network/transport/transport.h"
 #include "conclave/v1/errors.pb.h"
 #include "conclave/v1/metadata.pb.h"
@@ -33,8 +33,9 @@ namespace conclave::client {
 // created again. This also applies to the hint in a NOT_LEADER error (KIP-951). Refreshes that are
 // requested while another one is running, or during the pause after it, are combined into one.
 //
-// A broker that is cut off from the cluster still answers, but with old metadata. The cache
-// therefore asks another broker next if an answer brings no change or lacks a leader.
+// A broker that a network failure has isolated from the cluster still answers, but with old
+// metadata. The cache therefore asks another broker next if an answer brings no change or lacks a
+// leader.
 //
 // All methods and callbacks run on the executor. Destroy the cache on the executor, or after the
 // executor has stopped. The transport and the executor must outlive the cache.
@@ -55,7 +56,7 @@ class MetadataCache {
     // How long the cache waits for the answer of one broker.
     Duration attempt_timeout = Duration::Seconds(5);
     // After this time without an answer, the cache also asks another broker, because the first one
-    // may be on a dead machine. The first answer counts.
+    // may be on a dead machine. The cache uses the answer that arrives first.
     Duration patience = Duration::Milliseconds(300);
   };
 
@@ -117,7 +118,8 @@ class MetadataCache {
   BrokerId BrokerAt(const std::string& endpoint) const;
   // Returns nullopt if the topic, its leader or the leader's address is unknown.
   std::optional<Leader> LeaderOf(const TopicPartition& partition) const;
-  // Returns the denial of the last refresh, if it refused the client's login or this topic.
+  // Returns the error of the last refresh, if authentication failed or access to this topic was
+  // denied.
   std::optional<Denial> DenialOf(const std::string& topic) const;
 
   // Applies the leader that a broker named in an error. Returns true if this changed the cache: the
@@ -159,7 +161,8 @@ class MetadataCache {
   absl::Status CheckAnswer(const v1::GetMetadataResponse& response) const;
   // Applies an answer. Returns true if it changed the cache.
   bool Apply(const v1::GetMetadataResponse& response);
-  // `is_newer` is true if the answer has a greater metadata_index than all before.
+  // Updates one cached topic. `is_newer` is true if the response has a greater metadata_index than
+  // all earlier responses.
   bool Apply(const v1::TopicMetadata& metadata, bool is_newer, Topic& topic);
   std::vector<std::string> Candidates() const;
   // Selects the next of `endpoints` that has not failed recently. Returns false if there is none.
@@ -188,7 +191,7 @@ class MetadataCache {
   TimerId timer_;
   TimerId age_timer_;
   TimerId patience_timer_;
-  // The number of finished refreshes, and the endpoint of each request that has no answer yet.
+  // The number of finished refreshes.
   uint64_t refreshes_ = 0;
   std::multiset<std::string> unanswered_;
   Backoff unchanged_pause_;

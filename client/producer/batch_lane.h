@@ -29,7 +29,8 @@ class BatchLane {
 
   // Adds a record. Returns true if the record started a new batch. `sent_at` returns the time of
   // the call of Producer::Send(). It is called only for a new batch, whose delivery timeout starts
-  // at that time. A batch has the generation of its first record.
+  // at that time. A batch keeps the `generation` of its first record; see
+  // RecordAccumulator::NextGeneration().
   bool Add(const RecordView& record, size_t buffer_bytes, DeliveryDone&& done,
            absl::FunctionRef<MonotonicTime()> sent_at, uint64_t generation, const Options& options);
 

@@ -250,12 +250,10 @@ void PartitionQueue::FailBatch(ProduceBatch& batch, absl::Status status) {
   batch.hole = options_.idempotent;
   if (batch.abandoned) return;
   if (batch.uncertain && HasNoEffect(ErrorCodeOf(status))) {
-    status = MakeError(
-        ErrorCodeOf(batch.last_error),
-        absl::StrCat("whether these records are stored in ", ToString(partition_),
-                     " is unknown: one attempt had no clear answer (", Message(batch.last_error),
-                     "), and the broker refused the last attempt (", Message(status),
-                     "); read the partition before you send them again"));
+    status = MakeError(ErrorCodeOf(batch.last_error), "whether these records are stored in ",
+                       ToString(partition_), " is unknown: one attempt had no clear answer (",
+                       Message(batch.last_error), "), and the broker refused the last attempt (",
+                       Message(status), "); read the partition before you send them again");
   }
   batch.result = std::move(status);
 }
@@ -292,13 +290,11 @@ absl::Status PartitionQueue::Expired(const ProduceBatch& batch,
   const std::string waited = absl::StrCat(options_.delivery_timeout.milliseconds(), " ms (",
                                           options_.delivery_timeout_name, ")");
   if (batch.state == State::kInFlight || batch.uncertain) {
-    return MakeError(
-        v1::REQUEST_TIMED_OUT,
-        absl::StrCat("whether these records are stored in ", ToString(partition_),
-                     " is unknown: no clear answer came within ", waited,
+    return MakeError(v1::REQUEST_TIMED_OUT, "whether these records are stored in ",
+                     ToString(partition_), " is unknown: no clear answer came within ", waited,
                      batch.last_error.ok() ? "" : absl::StrCat("; ", Message(batch.last_error)),
                      obstacle.ok() ? "" : absl::StrCat("; current problem: ", Message(obstacle)),
-                     "; read the partition before you send them again"));
+                     "; read the partition before you send them again");
   }
   const absl::Status& why = batch.last_error.ok() ? obstacle : batch.last_error;
   // These records are certainly not stored, so the error must have a code for which HasNoEffect()
@@ -306,9 +302,8 @@ absl::Status PartitionQueue::Expired(const ProduceBatch& batch,
   const v1::ErrorCode code =
       HasNoEffect(ErrorCodeOf(why)) ? ErrorCodeOf(why) : v1::LEADER_NOT_AVAILABLE;
   return MakeError(
-      code, absl::StrCat("these records could not be sent to ", ToString(partition_), " within ",
-                         waited, ", and are not stored: ",
-                         why.ok() ? "earlier records were not completed" : Message(why)));
+      code, "these records could not be sent to ", ToString(partition_), " within ", waited,
+      ", and are not stored: ", why.ok() ? "earlier records were not completed" : Message(why));
 }
 
 void PartitionQueue::Expire(MonotonicTime now, const absl::Status& obstacle) {
@@ -350,11 +345,10 @@ void PartitionQueue::Abort(const absl::Status& why) {
     if (batch->abandoned) continue;
     if (batch->state != State::kDone) {
       const bool unknown = batch->uncertain || batch->state == State::kInFlight;
-      batch->result =
-          !unknown ? why
-                   : MakeError(v1::REQUEST_TIMED_OUT,
-                               absl::StrCat("whether these records are stored in ",
-                                            ToString(partition_), " is unknown: ", Message(why)));
+      batch->result = !unknown
+                          ? why
+                          : MakeError(v1::REQUEST_TIMED_OUT, "whether these records are stored in ",
+                                      ToString(partition_), " is unknown: ", Message(why));
     }
     completed_.push_back(batch);
   }

@@ -12,9 +12,9 @@
 #include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "client/producer/produce_batch.h"
+#include "common/base/random/backoff.h"
 #include "common/base/random/random.h"
 #include "common/base/types/time.h"
-#include "common/network/rpc/backoff.h"
 #include "conclave/v1/produce.pb.h"
 
 namespace conclave::client {
@@ -45,7 +45,7 @@ class PartitionQueue {
     // batch is complete when it was passed to the network, and a batch with an unknown outcome is
     // not retried.
     bool answered = true;
-    // The maximum size of the window; at most 5 with idempotence.
+    // The maximum number of batches that are sent but not completed; at most 5 with idempotence.
     size_t max_in_flight = 5;
     Duration retry_pause = Duration::Milliseconds(50);
     Duration retry_pause_max = Duration::Seconds(1);
@@ -78,28 +78,30 @@ class PartitionQueue {
   // Reports that the partition has another leader, so that a retry needs no pause.
   void LeaderMoved(MonotonicTime now);
 
-  // Fails all sent batches whose delivery timeout is over. `obstacle` is the reason why they could
-  // not be sent again.
+  // Fails all sent batches whose delivery timeout is over. `obstacle` is the error that has
+  // prevented their retry.
   void Expire(MonotonicTime now, const absl::Status& obstacle);
   // Fails a batch that was never sent and whose delivery timeout is over. Call Expire() before.
   void ExpireUnsent(std::shared_ptr<ProduceBatch> batch, const absl::Status& obstacle);
-  // Fails the batches that wait for a retry and expire no later than `deadline`, in their order.
-  // `why` is an error that no retry can solve. Does nothing while a batch is in flight.
+  // Fails batches that wait for a retry, in order, with the non-retriable error `why`. Affects only
+  // batches whose delivery timeout ends by `deadline`. Does nothing while a batch is in flight.
   void FailWaiting(MonotonicTime deadline, const absl::Status& why);
   // Fails all sent batches that have no result yet. No answers may be passed in afterwards.
   void Abort(const absl::Status& why);
 
-  // Returns true if the queue can continue only with another identity than `current`.
+  // Returns true if the queue can continue only with a producer id or epoch that differs from
+  // `current`.
   bool NeedsNewIdentity(const ProducerIdentity& current) const;
 
-  // Returns the error after which NeedsNewIdentity() has become true.
+  // Returns the error that has made a new producer id or epoch necessary.
   absl::Status WhyBlocked() const;
 
   // The time at which the queue may send again after a failure.
   MonotonicTime retry_at() const { return retry_at_; }
   // The time at which the next sent batch expires; nullopt if there is none.
   std::optional<MonotonicTime> Deadline() const;
-  // The generation of the oldest sent batch that is not completed; nullopt if there is none.
+  // Returns the generation of the oldest sent batch that is not completed, or nullopt. Flush() uses
+  // it to see whether earlier records are pending; see RecordAccumulator::NextGeneration().
   std::optional<uint64_t> OldestGeneration() const;
 
   // Returns the batches that were completed since the last call, in the order of their records.
@@ -137,10 +139,11 @@ class PartitionQueue {
   ProducerIdentity identity_;
   int32_t next_sequence_ = 0;
   bool needs_identity_ = false;
-  // True after a failure, until all batches in flight have ended.
+  // True while sending is suspended after a failure, until no batch is in flight any more.
   bool blocked_ = false;
-  // The last batch with one record that the leader refused as too large. For a moment the queue
-  // fails larger records itself, because each refusal interrupts the batches behind it.
+  // The last batch with one record that the leader refused as too large. For a short time the queue
+  // fails larger records without sending them, because each refusal by the leader delays all later
+  // batches.
   struct TooLarge {
     size_t encoded_bytes;
     size_t uncompressed_bytes;

@@ -57,11 +57,11 @@ class ProduceBatch {
   // sequence number. The batch must have at least two records.
   absl::StatusOr<std::pair<std::shared_ptr<ProduceBatch>, std::shared_ptr<ProduceBatch>>> Split();
 
-  // Marks the records that the broker has listed in `answer` as failed. They leave the encoded
-  // batch with Rebuild(). Returns false, and changes nothing, if the list is empty or not valid.
+  // Marks the records that the broker has listed in `answer` as failed. Rebuild() removes them from
+  // the encoded batch. Returns false, and changes nothing, if the list is empty or not valid.
   bool Refuse(const v1::ProducePartitionResult& answer);
-  // Returns a batch with the callbacks of this one, which encodes only the records that were not
-  // refused. It has the same first sequence number. At least one record must be left.
+  // Returns a new batch without the records that the broker has refused. The new batch takes over
+  // all callbacks and the first sequence number. At least one record must be left.
   absl::StatusOr<std::shared_ptr<ProduceBatch>> Rebuild();
   // Returns an empty batch that is already completed. It is a placeholder for the sequence numbers
   // of refused records, which begin at `base_sequence` and stay unused.
@@ -89,7 +89,8 @@ class ProduceBatch {
   // --- State that PartitionQueue maintains
 
   State state = State::kQueued;
-  // The generation in which the batch was started; see RecordAccumulator::NextGeneration().
+  // Tells Flush() whether the batch was started before the flush; see
+  // RecordAccumulator::NextGeneration().
   uint64_t generation = 0;
   // True if all earlier batches of the partition were completed when this batch was last sent.
   bool sent_as_first = false;
@@ -98,8 +99,8 @@ class ProduceBatch {
   // The error of the last attempt with an unknown outcome. If there was none, the error of the last
   // attempt.
   absl::Status last_error;
-  // True if the callbacks were called before the batch left the queue, because its delivery timeout
-  // passed while it was in flight, or because it was completed behind such an expired batch.
+  // True if the batch is still in the queue, but its callbacks were called already. That happens
+  // when this batch or an earlier batch reaches its delivery timeout in flight.
   bool abandoned = false;
   // True if the batch failed, so that its sequence numbers may be missing in the log.
   bool hole = false;
@@ -109,7 +110,7 @@ class ProduceBatch {
   // while the batch is not completed.
   std::optional<absl::Status> result;
   Offset base_offset{-1};
-  // See Delivery::duplicate.
+  // True if an earlier attempt, whose response was lost, had already stored the batch.
   bool duplicate = false;
   // The timestamp that the leader has given to all records; nullopt if it has reported none.
   std::optional<int64_t> log_append_time_ms;

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "client/base/denial.h"
 #include "common/base/error/error.h"
 #include "common/network/transport/not_sent.h"
@@ -78,11 +77,9 @@ void ProduceConnection::OnMayOpen() { owner_.OnRoom(); }
 void ProduceConnection::OnMessage(v1::ProduceResponse response) {
   const auto found = requests_.find(response.correlation_id());
   if (found == requests_.end() || options_.acks == v1::ACKS_NONE) {
-    return Break(
-        MakeError(v1::INVALID_REQUEST,
-                  absl::StrCat(options_.endpoint, " answered a request (",
-                               response.correlation_id(), ") that was not sent on this stream")),
-        true);
+    return Break(MakeError(v1::INVALID_REQUEST, options_.endpoint, " answered a request (",
+                           response.correlation_id(), ") that was not sent on this stream"),
+                 true);
   }
   const std::vector<Item> items = std::move(found->second.items);
   bytes_in_flight_ -= found->second.bytes;
@@ -93,11 +90,10 @@ void ProduceConnection::OnMessage(v1::ProduceResponse response) {
     if (static_cast<int>(i) < response.partitions_size()) {
       owner_.OnAnswer(*this, items[i], response.partitions(static_cast<int>(i)));
     } else {
-      owner_.OnLost(
-          *this, items[i],
-          MakeError(v1::NETWORK_EXCEPTION, absl::StrCat(options_.endpoint, " did not answer for ",
-                                                        ToString(items[i].partition))),
-          true);
+      owner_.OnLost(*this, items[i],
+                    MakeError(v1::NETWORK_EXCEPTION, options_.endpoint, " did not answer for ",
+                              ToString(items[i].partition)),
+                    true);
     }
   }
   owner_.OnRoom();
@@ -123,8 +119,8 @@ void ProduceConnection::OnClosed(absl::Status status) {
   }
   const bool unknown = !WasNotSent(status) && !IsDenial(status);
   if (status.ok()) {
-    status = MakeError(v1::NETWORK_EXCEPTION,
-                       absl::StrCat(options_.endpoint, " ended the stream; it may be stopping"));
+    status = MakeError(v1::NETWORK_EXCEPTION, options_.endpoint,
+                       " ended the stream; it may be stopping");
   }
   Break(status, unknown);
 }
@@ -172,9 +168,8 @@ void ProduceConnection::ArmTimer() {
     if (requests_.empty() || OverdueAt() > executor_.clock().Now()) {
       return ArmTimer();
     }
-    Break(MakeError(v1::REQUEST_TIMED_OUT,
-                    absl::StrCat(options_.endpoint, " did not answer within ",
-                                 (options_.request_timeout + kAnswerGrace).milliseconds(), " ms")),
+    Break(MakeError(v1::REQUEST_TIMED_OUT, options_.endpoint, " did not answer within ",
+                    (options_.request_timeout + kAnswerGrace).milliseconds(), " ms"),
           true);
   }));
 }
@@ -187,9 +182,8 @@ const std::vector<ProduceConnection::Item>& ProduceConnection::UnansweredSince(
 }
 
 void ProduceConnection::GiveUp() {
-  Break(MakeError(v1::NETWORK_EXCEPTION,
-                  absl::StrCat(options_.endpoint,
-                               " does not answer, and other brokers now lead its partitions")),
+  Break(MakeError(v1::NETWORK_EXCEPTION, options_.endpoint,
+                  " does not answer, and other brokers now lead its partitions"),
         true);
 }
 

@@ -46,7 +46,7 @@ class ProduceConnection
     Duration request_timeout = Duration::Seconds(30);
     // The maximum number of requests without an answer.
     size_t max_in_flight = 5;
-    // Empty if the producer has no transactions.
+    // The producer's transactional.id; empty if the producer is not transactional.
     std::string transactional_id = {};
   };
 

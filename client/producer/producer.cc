@@ -3,7 +3,6 @@
 #include <cstdint>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "client/base/option_check.h"
 #include "client/producer/producer_core.h"
 #include "common/base/error/error.h"
@@ -15,14 +14,12 @@ namespace {
 absl::Status Check(const ProducerRecord& record) {
   if (record.topic.empty()) return MakeError(v1::INVALID_TOPIC, "the record names no topic");
   if (record.partition && record.partition->value() < 0) {
-    return MakeError(v1::INVALID_PARTITIONS,
-                     absl::StrCat("partition ", record.partition->value(), " of ", record.topic,
-                                  " does not exist; the first partition is 0"));
+    return MakeError(v1::INVALID_PARTITIONS, "partition ", record.partition->value(), " of ",
+                     record.topic, " does not exist; the first partition is 0");
   }
   if (record.timestamp_ms && *record.timestamp_ms < kNoTimestamp) {
-    return MakeError(v1::INVALID_TIMESTAMP,
-                     absl::StrCat("the record's timestamp is ", *record.timestamp_ms,
-                                  "; it must be a number of milliseconds since 1970"));
+    return MakeError(v1::INVALID_TIMESTAMP, "the record's timestamp is ", *record.timestamp_ms,
+                     "; it must be a number of milliseconds since 1970");
   }
   return absl::OkStatus();
 }

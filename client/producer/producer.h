@@ -78,9 +78,10 @@ absl::Status CheckOptions(const ProducerOptions& options);
 // then to another one (KIP-794).
 //
 // If a record cannot be sent, the producer retries until the delivery timeout, at the current
-// leader. If a record fails, its error says whether it may be stored nevertheless; see Delivery. A
-// record that the topic refuses fails alone. If the cluster refuses the login or denies a topic,
-// the records fail at once; the producer tries again for later records.
+// leader. If a record fails, its error says whether it may be stored nevertheless; see Delivery. If
+// the broker refuses one record, the other records of its batch do not fail. If the cluster refuses
+// the login or denies a topic, the records fail at once; the producer tries again for later
+// records.
 //
 // Send() and WhenRoom() may be called from any thread and from callbacks. Call all other methods on
 // the executor; callbacks run there, too. Destroy the producer on the executor or after the
@@ -131,7 +132,7 @@ class Producer {
 
   // The following methods are for TransactionalProducer, which obtains the id and the epochs.
   void UseTransactions(std::string transactional_id);
-  // No record may be incomplete.
+  // Call this only after all accepted records have been stored or have failed.
   void SetEpoch(ProducerId id, ProducerEpoch epoch);
   // Fails all records that are not completed. Do not call this from a callback of a record.
   void Discard(const absl::Status& why);

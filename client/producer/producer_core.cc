@@ -185,10 +185,8 @@ bool Producer::Core::RouteTo(const std::string& name, const MetadataCache::Topic
   for (RecordAccumulator::Waiting& one : routed.misdirected) {
     const PartitionIndex index = one.record.partition.value_or(PartitionIndex(-1));
     FailRecord(std::move(one), index,
-               MakeError(v1::INVALID_PARTITIONS,
-                         absl::StrCat("topic \"", name, "\" has ", count,
-                                      " partitions, numbered from 0; there is no partition ",
-                                      index.value())));
+               MakeError(v1::INVALID_PARTITIONS, "topic \"", name, "\" has ", count,
+                         " partitions, numbered from 0; there is no partition ", index.value()));
   }
   return routed.any;
 }
@@ -222,12 +220,10 @@ void Producer::Core::ServeUnknown(const std::string& name, const MetadataCache::
   if (*oldest + options_.delivery_timeout <= now) {
     const absl::Status& last = metadata_.last_failure();
     FailWaiting(name, now - options_.delivery_timeout,
-                MakeError(v1::LEADER_NOT_AVAILABLE,
-                          absl::StrCat("no broker returned the metadata of topic \"", name,
-                                       "\" within ", options_.delivery_timeout.milliseconds(),
-                                       " ms (", options_.delivery_timeout_name, "): ",
-                                       last.ok() ? "the topic does not exist"
-                                                 : std::string(last.message()))));
+                MakeError(v1::LEADER_NOT_AVAILABLE, "no broker returned the metadata of topic \"",
+                          name, "\" within ", options_.delivery_timeout.milliseconds(), " ms (",
+                          options_.delivery_timeout_name, "): ",
+                          last.ok() ? "the topic does not exist" : std::string(last.message())));
   }
 }
 
@@ -365,9 +361,9 @@ absl::Status Producer::Core::Obstacle(const TopicPartition& partition) const {
   if (options_.idempotent && !identity_.current().valid()) {
     const absl::Status& why = identity_.last_failure();
     return MakeError(v1::NOT_READY,
-                     absl::StrCat("no broker assigned a producer id, which an idempotent producer "
-                                  "needs and the controllers issue",
-                                  why.ok() ? "" : absl::StrCat(": ", std::string(why.message()))));
+                     "no broker assigned a producer id, which an idempotent producer "
+                     "needs and the controllers issue",
+                     why.ok() ? "" : absl::StrCat(": ", std::string(why.message())));
   }
   return metadata_.last_failure();
 }

@@ -60,7 +60,7 @@ class Producer::Core : public std::enable_shared_from_this<Producer::Core>,
     // The partition's leader and topic id, according to the metadata.
     std::optional<MetadataCache::Leader> leader;
     TopicId topic_id;
-    // True if the partition is in the list of its leader.
+    // True if the partition is in `ready_`, the queue of partitions that may have batches to send.
     bool ready = false;
   };
   struct FlushWait {
@@ -92,7 +92,8 @@ class Producer::Core : public std::enable_shared_from_this<Producer::Core>,
   // Updates partitions and leaders from the metadata, and routes or fails the records that wait for
   // metadata. Returns true if a partition may have new records.
   bool Route(MonotonicTime now);
-  // The same for one topic whose partitions are known.
+  // Assigns the waiting records of one topic to its partitions. Returns true if a partition may
+  // have new records.
   bool RouteTo(const std::string& name, const MetadataCache::Topic& metadata);
   void ServeUnknown(const std::string& name, const MetadataCache::Topic* metadata,
                     MonotonicTime now);
@@ -103,15 +104,15 @@ class Producer::Core : public std::enable_shared_from_this<Producer::Core>,
   // Looks for brokers that have not answered for some time. If another broker leads one of their
   // partitions now, the core closes the connection and sends the batches to the new leaders.
   void CheckSilentBrokers(MonotonicTime now);
-  // Fails the records that cannot be sent because the cluster denies their metadata or a producer
-  // id.
+  // Fails the records that cannot be sent because a metadata or producer id request got an
+  // authentication or authorization error.
   void FailDenied();
   std::optional<Denial> DenialOf(const Partition& partition) const;
   // Fails records whose delivery timeout is over.
   void Expire(MonotonicTime now);
   void Activate(Partition& partition);
-  // Adds the partition to the list of its leader. Makes it inactive instead if it has no records,
-  // and requests new metadata if it has no leader.
+  // Queues the partition for the next request to its leader. A partition without records becomes
+  // inactive instead. A partition without a leader triggers a metadata refresh.
   void MakeReady(Partition& partition);
   bool IsIdle(const Partition& partition) const;
   void MakeAllReady();
@@ -119,7 +120,7 @@ class Producer::Core : public std::enable_shared_from_this<Producer::Core>,
   // requests a new producer epoch if the partition cannot continue without one.
   void Park(Partition& partition, MonotonicTime now, std::optional<MonotonicTime> ready_at);
   void SendAll(MonotonicTime now);
-  // Sends one request with batches of the partitions at the front of the list. Returns false if
+  // Sends one request with batches of the partitions at the front of `ready`. Returns false if
   // nothing more can be sent now.
   bool SendRequest(std::deque<Partition*>& ready, MonotonicTime now);
   ProduceConnection& ConnectionTo(const MetadataCache::Leader& leader);
@@ -144,24 +145,25 @@ class Producer::Core : public std::enable_shared_from_this<Producer::Core>,
   RecordAccumulator accumulator_;
   MetadataCache metadata_;
   IdentitySource identity_;
-  // Empty if the producer has no transactions.
+  // The producer's transactional.id; empty if the producer is not transactional.
   std::string transactional_id_;
   // The partitions of each topic to which records were sent, by index.
   std::map<std::string, std::vector<LaneId>> topics_;
   // Topics with records that wait for metadata.
   std::set<std::string> waiting_;
   bool metadata_changed_ = false;
-  // True if an answer has come that FailDenied() has not seen yet.
+  // True if a response has arrived that FailDenied() has not checked for authentication and
+  // authorization errors yet.
   bool may_be_denied_ = false;
-  // All partitions, by lane id.
+  // All partitions, indexed by the id of their queue in the RecordAccumulator (LaneId).
   std::vector<std::unique_ptr<Partition>> partitions_;
   // Partitions with records that are not completed.
   std::set<LaneId> active_;
-  // The ready partitions of each leader. The next request starts at the front.
+  // The partitions that may have batches to send, by leader. The next request starts at the front.
   std::map<BrokerId, std::deque<Partition*>> ready_;
-  // The time at which all active partitions that are not ready are checked again.
+  // The time of the next check of the partitions that have records but could not send them.
   MonotonicTime recheck_at_ = MonotonicTime::Never();
-  // The time of the next check for silent brokers.
+  // The time of the next check for brokers that have stopped answering.
   MonotonicTime silence_check_at_;
   // When the producer next raises the batch sizes that it has lowered after a batch was too large.
   // The topic's limit may have been raised by then.
@@ -181,7 +183,7 @@ class Producer::Core : public std::enable_shared_from_this<Producer::Core>,
   // The error of the last failed batch; OK after a batch was acknowledged.
   absl::Status last_failure_;
 
-  // Flushes that wait. Each one waits for all records of its generation and of older ones.
+  // The pending calls of Flush(). Each waits for all records that were accepted before the call.
   std::deque<FlushWait> flushes_;
 
   bool pump_posted_ = false;

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 
 namespace conclave::client {
@@ -21,16 +20,14 @@ absl::Status RecordAccumulator::Append(const ProducerRecord& record, DeliveryDon
                      "the producer is closed; create a new one to send more records");
   }
   if (bytes > options_.buffer_bytes) {
-    return MakeError(v1::MESSAGE_TOO_LARGE, absl::StrCat("the record needs ", bytes,
-                                                         " bytes and the producer's "
-                                                         "whole buffer has only ",
-                                                         options_.buffer_bytes));
+    return MakeError(v1::MESSAGE_TOO_LARGE, "the record needs ", bytes,
+                     " bytes and the producer's "
+                     "whole buffer has only ",
+                     options_.buffer_bytes);
   }
   if (used() + bytes > options_.buffer_bytes) {
-    return MakeError(
-        v1::OVERLOADED,
-        absl::StrCat("the producer's buffer is full (", used(), " of ", options_.buffer_bytes,
-                     " bytes); wait for room, and send the record again"));
+    return MakeError(v1::OVERLOADED, "the producer's buffer is full (", used(), " of ",
+                     options_.buffer_bytes, " bytes); wait for room, and send the record again");
   }
   SetUsed(used() + bytes);
   Topic& topic = TopicOf(record.topic);

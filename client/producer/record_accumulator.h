@@ -57,12 +57,13 @@ class RecordAccumulator {
   RecordAccumulator(const Options& options, const Random& random, Executor& executor)
       : options_(options), random_(random), executor_(executor) {}
 
-  // See Producer::Send(). `now` is a function because not every record needs the time, and reading
-  // the clock takes a tenth of the time of a small record. `now_ms` is the timestamp for a record
-  // that has none. `wake` is set to true if the caller must schedule TakeNews() on the executor.
+  // Adds a record to the buffer, or returns an error of Producer::Send(). `now` is a function
+  // because not every record needs the time, and reading the clock costs a tenth of the time needed
+  // to append a small record. `now_ms` is the timestamp for a record that has none. `wake` is set
+  // to true if the caller must schedule TakeNews() on the executor.
   absl::Status Append(const ProducerRecord& record, DeliveryDone&& done,
                       absl::FunctionRef<MonotonicTime()> now, int64_t now_ms, bool& wake);
-  // See Producer::WhenRoom().
+  // Calls `room` on the executor when the buffer has `bytes` free bytes, or after Close().
   void WhenRoom(size_t bytes, absl::AnyInvocable<void()> room);
   size_t used() const;
 
@@ -81,28 +82,31 @@ class RecordAccumulator {
   struct Routed {
     // True if waiting records were moved to their partitions.
     bool any = false;
-    // The records whose partition did not exist at `known_at`.
+    // The records that name a partition which the topic does not have.
     std::vector<Waiting> misdirected;
   };
-  // Sets the partitions of a topic, at least one, and which of them have a leader, as they were at
-  // `known_at`. Moves the waiting records to their partitions. A record that was sent later, for a
-  // partition that is not among them, continues to wait, because its partition may be new.
+  // Sets the partitions of a topic from metadata that was current at `known_at`. `lanes` must not
+  // be empty. Moves the waiting records to their partitions. A record for an unknown partition
+  // keeps waiting if it was sent after `known_at`, because the partition may have been created
+  // since.
   Routed SetPartitions(const std::string& topic, std::vector<LaneId> lanes,
                        std::vector<bool> has_leader, MonotonicTime known_at);
   // Limits the size of the topic's new batches, in bytes before compression. This method only
   // lowers the limit.
   void LimitBatches(const std::string& topic, size_t bytes);
-  // Doubles all lowered limits, up to the configured size. Returns true if one is still lower.
+  // Doubles the batch size limits that LimitBatches() has lowered, up to the configured size.
+  // Returns true if any limit is still below that size.
   bool RaiseBatchLimits();
-  // Called if the topic is unknown or was deleted. New records wait.
+  // Forgets the partitions of an unknown or deleted topic. Its new records then wait for metadata.
   void ForgetPartitions(const std::string& topic);
   // The time at which the oldest waiting record of the topic was sent; nullopt if none waits.
   std::optional<MonotonicTime> OldestWaiting(const std::string& topic) const;
-  // Removes and returns the waiting records that were sent up to this time.
+  // Removes and returns the topic's records that wait for metadata, if their Send() was no later
+  // than `sent_until`.
   std::vector<Waiting> TakeWaiting(const std::string& topic, MonotonicTime sent_until);
 
   struct Taken {
-    // Null if no batch is ready.
+    // The batch to send; null if no batch is ready.
     std::shared_ptr<ProduceBatch> batch;
     // If `batch` is null: the time at which the linger time of the first batch ends, or nullopt if
     // there is no batch.
@@ -117,10 +121,10 @@ class RecordAccumulator {
   // The end of the first batch's delivery timeout; nullopt if there is no batch.
   std::optional<MonotonicTime> Deadline(LaneId lane) const;
 
-  // Starts a new generation and returns the number of the previous one, to which all records up to
-  // now belong. Flush() uses it.
+  // Starts a new generation, and returns the number of the previous generation. Each record gets
+  // the current number, so that Flush() can wait for just the earlier records.
   uint64_t NextGeneration();
-  // The generation of the oldest record; nullopt if there are no records.
+  // The generation (see NextGeneration()) of the oldest record; nullopt if there are no records.
   std::optional<uint64_t> OldestGeneration() const;
 
   // Releases bytes of the buffer.
@@ -182,8 +186,8 @@ class RecordAccumulator {
   News news_ ABSL_GUARDED_BY(mutex_);
   bool reported_ ABSL_GUARDED_BY(mutex_) = false;
   uint64_t generation_ ABSL_GUARDED_BY(mutex_) = 1;
-  // Atomic, so that used(), which is called for every record, can read it without a lock. Only
-  // SetUsed() writes it.
+  // The bytes of the buffer that are in use. It is atomic, so that used(), which is called for
+  // every record, can read it without a lock. Only SetUsed() writes it.
   std::atomic<size_t> used_ = 0;
   bool closed_ ABSL_GUARDED_BY(mutex_) = false;
   std::deque<RoomWaiter> room_waiters_ ABSL_GUARDED_BY(mutex_);

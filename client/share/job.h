@@ -24,7 +24,8 @@ struct Job {
   JobId id = {};
   TopicPartition partition = {};
   v1::Record record = {};
-  // This is 1 for the first delivery. A number can repeat after a change of the leader.
+  // How many times the record has been delivered, starting at 1. A count can repeat after a change
+  // of the leader.
   int32_t delivery_count = 0;
   // The broker that has locked the record.
   BrokerId leader = kNoBroker;
@@ -47,7 +48,8 @@ class JobOutcome {
   }
   // The job can never succeed, so it becomes a dead letter at once.
   static JobOutcome Reject() { return {v1::ACKNOWLEDGE_TYPE_REJECT, std::nullopt}; }
-  // The application has not tried the job, so the delivery does not count.
+  // The application has not tried the job, so the delivery does not count toward the delivery
+  // limit.
   static JobOutcome Return() { return {v1::ACKNOWLEDGE_TYPE_RETURN, std::nullopt}; }
 
   v1::AcknowledgeType type() const { return type_; }

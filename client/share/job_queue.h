@@ -12,11 +12,11 @@
 
 namespace conclave::client {
 
-// Holds the jobs of a member until they start, and decides how much credit the leaders get. It has
-// no I/O. Not thread-safe.
+// Holds the jobs of a member until they start, and decides how many records each leader may send
+// (its credit). It has no I/O. Not thread-safe.
 //
-// An idle member needs credit at every leader, so it can get more jobs than it can start. It
-// returns them after `max_wait`, and then grants no credit until it can start a job. A job
+// An idle member grants credit to every leader, so it can get more jobs than it can start. It gives
+// the surplus jobs back after `max_wait`, and then grants no credit until it can start a job. A job
 // therefore does not travel back and forth between busy members.
 class JobQueue {
  public:
@@ -28,20 +28,20 @@ class JobQueue {
   void Add(Job job, MonotonicTime now);
   // Returns the next job if the application has room for it.
   std::optional<Job> Start(MonotonicTime now);
-  // Returns the leader of the job; nullopt if the job is not running.
+  // Ends a job, and returns the broker that delivered it; nullopt if the job is not running.
   std::optional<BrokerId> Finish(JobId id);
   // Starts no more jobs.
   void Drain() { is_draining_ = true; }
 
-  // Updates the state, and removes the jobs that the member must return. Call it after Start() has
-  // returned nullopt, and before the methods below.
+  // Updates the state, and removes the jobs that the member must give back to the leaders. Call it
+  // after Start() has returned nullopt, and before CreditFor(), has_reserve() and NextDeadline().
   std::vector<Job> TakeSurplus(MonotonicTime now);
-  // Returns the credit that one of `leaders` leaders should have at least; nullopt if the member
-  // must end the credit.
+  // Returns how many records `leader` should at least be allowed to send (its credit); nullopt if
+  // it must stop sending. `leaders` is the total number of leaders.
   std::optional<int32_t> CreditFor(BrokerId leader, size_t leaders, MonotonicTime now) const;
-  // Returns true if so many jobs wait that new credit is not urgent.
+  // Returns true if so many jobs wait that the member need not ask for more records at once.
   bool has_reserve() const { return prefetch_ > 0 && waiting_.size() > prefetch_ / 2; }
-  // Returns the next time at which the results of these methods can change by themselves.
+  // Returns the next time at which a timeout can change the result of TakeSurplus() or CreditFor().
   MonotonicTime NextDeadline(MonotonicTime now) const;
 
  private:
@@ -62,10 +62,12 @@ class JobQueue {
   MonotonicTime last_start_;
   bool is_stalled_ = false;
   bool is_draining_ = false;
-  // The leaders whose jobs were returned. Each gets credit before the others once, because
-  // otherwise the nearest leader would win every time.
+  // The leaders whose jobs the member gave back unstarted. The member briefly requests records only
+  // from each of them in turn. Otherwise the member would only ever start jobs from the fastest
+  // leader.
   std::deque<BrokerId> passed_over_;
-  // The end of the head start of the first of these leaders; nullopt if it has not begun.
+  // The end of the period in which the member requests records only from the leader
+  // `passed_over_.front()`; nullopt if that period has not begun.
   std::optional<MonotonicTime> head_start_end_;
 };
 

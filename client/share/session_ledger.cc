@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "absl/strings/str_cat.h"
 #include "client/base/denial.h"
 #include "common/base/error/error.h"
 
@@ -175,9 +174,8 @@ void SessionLedger::Tick(MonotonicTime now) {
       lock.renew_at = now + renewal_interval_;
       unsent_.insert(id);
     } else if (lock.outcome && lock.deadline <= now) {
-      Complete(id, MakeError(v1::REQUEST_TIMED_OUT,
-                             absl::StrCat("broker ", leader_.value(),
-                                          " has not confirmed the acknowledgement in time")));
+      Complete(id, MakeError(v1::REQUEST_TIMED_OUT, "broker ", leader_.value(),
+                             " has not confirmed the acknowledgement in time"));
     }
   }
 }
@@ -211,10 +209,8 @@ void SessionLedger::Lose(JobId id) {
 void SessionLedger::Complete(JobId id, absl::Status status) {
   Lock& lock = locks_.at(id);
   if (!status.ok() && lock.is_repeated) {
-    status =
-        MakeError(v1::NETWORK_EXCEPTION,
-                  absl::StrCat("the stream to broker ", leader_.value(),
-                               " broke, so it is unknown whether the acknowledgement is stored"));
+    status = MakeError(v1::NETWORK_EXCEPTION, "the stream to broker ", leader_.value(),
+                       " broke, so it is unknown whether the acknowledgement is stored");
   }
   if (lock.done) output_.results.emplace_back(std::move(lock.done), std::move(status));
   if (IsCurrent(id)) current_.erase(lock.record);

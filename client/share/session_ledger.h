@@ -17,14 +17,16 @@ namespace conclave::client {
 // The state of a member at one leader: its partitions, locks, acknowledgements and credit. It
 // outlasts broken streams, and has no I/O. Not thread-safe.
 //
-// Each job gets its own ShareAcknowledgements, so that one lost lock does not fail the others.
+// Each job gets its own ShareAcknowledgements, so that one lost lock does not fail the
+// acknowledgements of other jobs.
 class SessionLedger {
  public:
   using PartitionKey = std::pair<TopicId, PartitionIndex>;
-  // The values are the names of the topics.
+  // Maps each partition to the name of its topic.
   using Partitions = std::map<PartitionKey, std::string>;
 
-  // The ledgers of a member append to these lists, and the member empties them.
+  // The new jobs, acknowledgement results and errors from all leaders. Each SessionLedger appends
+  // to these lists, and the ShareConsumer empties them.
   struct Output {
     std::vector<Job> jobs;
     std::vector<std::pair<AcknowledgementDone, absl::Status>> results;
@@ -35,25 +37,29 @@ class SessionLedger {
   // `output` must outlive the ledger.
   SessionLedger(BrokerId leader, Output& output) : leader_(leader), output_(output) {}
 
-  // The member loses its locks in all other partitions.
+  // Sets the partitions to read from this leader. The member loses its record locks in all other
+  // partitions.
   void SetPartitions(const Partitions& partitions);
   bool Reads(const PartitionKey& partition) const { return partitions_.contains(partition); }
   bool Holds(JobId id) const { return locks_.contains(id); }
-  // Holds() must be true. Call this once for a job.
+  // Queues the acknowledgement of a job. Call it once for each job, and only while Holds(id) is
+  // true.
   void Acknowledge(JobId id, JobOutcome outcome, MonotonicTime deadline, AcknowledgementDone done);
 
-  // Returns the next message, if one is needed. See JobQueue::CreditFor() for `credit`.
+  // Returns the next request for the leader, if one is needed. `credit` is the number of records
+  // that the leader should be allowed to send; nullopt stops its deliveries.
   std::optional<v1::ShareSessionRequest> TakeRequest(std::optional<int32_t> credit,
                                                      MonotonicTime now);
   void Apply(v1::ShareSessionResponse response, MonotonicTime now);
-  // Lets the next message name the held records, and repeat the unanswered acknowledgements.
+  // Call this when the stream has ended. The next request then lists the locked records, and
+  // repeats the unanswered acknowledgements.
   void StreamEnded();
   // Renews locks, and fails overdue acknowledgements. Call it often while needs_ticks() is true.
   void Tick(MonotonicTime now);
 
   bool needs_ticks() const { return !locks_.empty() || !add_at_.empty(); }
   bool is_unused() const { return partitions_.empty() && locks_.empty(); }
-  // Returns true if neither records nor results can arrive.
+  // Returns true if the member expects neither records nor acknowledgement results from the leader.
   bool IsQuiet() const;
 
   // Returns the result for a job whose lock does not exist any more.
@@ -65,12 +71,13 @@ class SessionLedger {
     RecordKey record;
     int32_t delivery_count = 0;
     MonotonicTime renew_at;
-    // The other members describe the acknowledgement, if the application has made one.
+    // This field and the following fields describe the acknowledgement, if the application has made
+    // one.
     std::optional<JobOutcome> outcome = {};
     AcknowledgementDone done = {};
     MonotonicTime deadline = {};
     bool is_sent = false;
-    // The leader may have executed the acknowledgement on an earlier stream.
+    // True if the leader may have executed the acknowledgement on an earlier stream.
     bool is_repeated = false;
   };
 
@@ -87,7 +94,8 @@ class SessionLedger {
   const BrokerId leader_;
   Output& output_;
   Partitions partitions_;
-  // The partitions that the stream does not have yet, and the time at which to add each.
+  // The partitions that must still be added to the share session, and the time at which to add
+  // each.
   std::map<PartitionKey, MonotonicTime> add_at_;
   std::set<PartitionKey> removed_;
   std::map<JobId, Lock> locks_;

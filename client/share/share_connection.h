@@ -30,7 +30,8 @@ class ShareConnection
   const std::string& endpoint() const { return endpoint_; }
   // Sets the leader's address, as host:port. Call it before the first Flush().
   void SetEndpoint(const std::string& endpoint);
-  // Sends the next message of the ledger, except in the pause after a failure.
+  // Sends the pending acknowledgements and other changes to the leader. Does nothing during the
+  // reconnect backoff.
   void Flush(std::optional<int32_t> credit);
   // Asks the leader to end the session. Returns true if it has ended. Flush() then does nothing.
   bool End();

@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "client/base/denial.h"
 #include "common/base/error/error.h"
 #include "common/network/rpc/failover_caller.h"
@@ -230,8 +229,8 @@ void ShareConsumer::HandleMembership(const absl::Status& status) {
   }
   const bool is_late = !membership_.has_joined() && executor_.clock().Now() >= join_deadline_;
   if (IsRetriableElsewhere(status) && !is_late) return WarnIfLasting(status);
-  Fail(MakeError(ErrorCodeOf(status), absl::StrCat("cannot join share group \"", options_.group,
-                                                   "\": ", status.message())));
+  Fail(MakeError(ErrorCodeOf(status), "cannot join share group \"", options_.group,
+                 "\": ", status.message()));
 }
 
 void ShareConsumer::HandleLeaderError(const absl::Status& error) {

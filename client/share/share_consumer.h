@@ -51,12 +51,13 @@ class ShareConsumer {
 
   const std::string& member_id() const { return membership_.member_id(); }
 
-  // Ends a job. The next job does not wait for the result. `done` is required, and is called once,
-  // after about `timeout` at most. It gets INVALID_REQUEST if the job is not running, or after
-  // Close().
+  // Reports the outcome of a job to the leader. The next job may start before the leader has
+  // answered. `done` is required, and is called once, after about `timeout` at most. It gets
+  // INVALID_REQUEST if the job is not running, or after Close().
   void Acknowledge(JobId id, JobOutcome outcome, AcknowledgementDone done);
 
-  // Starts no more jobs, and returns those that wait. Running jobs keep their locks.
+  // Starts no more jobs, and gives the waiting jobs back to their leaders. Running jobs keep their
+  // locks.
   void Drain();
 
   // Calls Drain(), waits for the results of all acknowledgements, and leaves the group. Jobs that
@@ -71,7 +72,7 @@ class ShareConsumer {
   void PlacePartitions();
   void CheckTopic(const std::string& name);
   ShareConnection& ConnectionTo(BrokerId leader);
-  // Returns nullptr if the member has lost the lock of the job.
+  // Returns the session state that holds the job's lock; nullptr if the member has lost the lock.
   SessionLedger* LedgerOf(BrokerId leader, JobId id);
   void HandleOutput(MonotonicTime now);
   void Flush(MonotonicTime now);
@@ -99,7 +100,7 @@ class ShareConsumer {
   bool is_serve_posted_ = false;
   MonotonicTime tick_at_;
   MonotonicTime flushed_at_;
-  // An error before `trouble_until_` continues the series of errors before it.
+  // An error before this time counts as part of the same outage as the previous error.
   MonotonicTime trouble_until_;
   MonotonicTime warn_at_;
   std::optional<MonotonicTime> close_deadline_;

@@ -4,7 +4,6 @@
 #include <optional>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "client/base/denial.h"
 #include "common/base/error/error.h"
 #include "common/base/types/uuid.h"
@@ -25,11 +24,10 @@ bool IsNoMember(const absl::Status& status) {
 
 absl::Status ExplainHeartbeatError(const absl::Status& error) {
   if (ErrorCodeOf(error) != v1::UNSUPPORTED_VERSION) return error;
-  return MakeError(
-      v1::UNSUPPORTED_VERSION,
-      absl::StrCat("share groups need the addresses of brokers with Conclave 0.4 or later, "
+  return MakeError(v1::UNSUPPORTED_VERSION,
+                   "share groups need the addresses of brokers with Conclave 0.4 or later, "
                    "and feature level 5: ",
-                   error.message()));
+                   error.message());
 }
 
 }  // namespace

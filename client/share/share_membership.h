@@ -29,7 +29,8 @@ class ShareMembership {
   // Returns true if the member has joined at least once.
   bool has_joined() const { return has_joined_; }
 
-  // Call each of these methods at most once. Leave() takes a few seconds at most.
+  // These methods join and leave the group. Call each at most once. Leave() takes a few seconds at
+  // most.
   void Join() { SendHeartbeat(); }
   void Leave(absl::AnyInvocable<void(absl::Status)> done);
 

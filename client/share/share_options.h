@@ -15,17 +15,19 @@ struct ShareOptions {
   // Addresses of one or more brokers, as host:port. The member finds the other brokers itself.
   std::vector<std::string> bootstrap = {};
   std::string group = {};
-  // The member waits for topics that do not exist, and logs a warning.
+  // The topics to read. The member waits for topics that do not exist, and logs a warning.
   std::vector<std::string> topics = {};
   // The number of jobs that the application works on at the same time; 1 to 10,000.
   size_t concurrency = 1;
   // The number of further jobs that the member asks for in advance; at most 10,000. This saves a
-  // round trip for each job. If the process crashes, these jobs lose an attempt, too.
+  // round trip for each job. If the process crashes, each prefetched job uses up a delivery
+  // attempt, too.
   size_t prefetch = 0;
-  // The member returns jobs that it could not start within this time, so that others can do them.
+  // The member gives back jobs that it could not start within this time, so that other members can
+  // do them.
   Duration max_wait = Duration::Milliseconds(200);
-  // Applies if the group has neither progress in a partition nor share.auto.offset.reset. If this
-  // is false, the group then gets only new records.
+  // Whether the group starts at the earliest record, or gets only new records. Applies only if the
+  // group has no stored progress in a partition, and share.auto.offset.reset is not set.
   bool starts_at_earliest = true;
   // The time limit for joining the group at the start, for each acknowledgement, and for closing.
   Duration timeout = Duration::Seconds(30);

@@ -1,6 +1,5 @@
 #include <glog/logging.h>
 
-#include "absl/strings/str_cat.h"
 #include "client/testing/fake_broker.h"
 #include "common/base/error/error.h"
 
@@ -86,8 +85,8 @@ v1::GetMetadataResponse FakeWorld::Metadata(const v1::GetMetadataRequest& reques
     }
     const auto found = topics.find(name);
     if (found == topics.end()) {
-      *metadata->mutable_error() = ErrorFromStatus(
-          MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION, absl::StrCat("no topic \"", name, "\"")));
+      *metadata->mutable_error() =
+          ErrorFromStatus(MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION, "no topic \"", name, "\""));
       continue;
     }
     metadata->set_topic_id(found->second.id.ToBytes());

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "client/admin/broker_answers.h"
 #include "common/base/error/error.h"
 #include "common/network/rpc/call_nodes.h"
@@ -17,10 +16,8 @@ struct TransactionAdmin::Listing {
     if (response.ok()) {
       for (const auto& each : response->transactions()) found[each.transactional_id()] = each;
     } else {
-      failure =
-          MakeError(ErrorCodeOf(response.status()),
-                    absl::StrCat("broker ", id.value(),
-                                 " did not list its transactions: ", response.status().message()));
+      failure = MakeError(ErrorCodeOf(response.status()), "broker ", id.value(),
+                          " did not list its transactions: ", response.status().message());
     }
   }
 

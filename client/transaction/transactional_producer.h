@@ -26,7 +26,7 @@
 namespace conclave::client {
 
 struct TransactionOptions {
-  // `acks` must be all, and `idempotent` true.
+  // The options of the underlying producer. `acks` must be all, and `idempotent` true.
   ProducerOptions producer;
   // Names the producer across its restarts (transactional.id). A new instance with the same id
   // fences the old one, and aborts its open transaction. Instances that run together need different
@@ -45,8 +45,8 @@ absl::Status CheckOptions(const TransactionOptions& options);
 // Sends records and the offsets of consumer groups in transactions (KIP-98, KIP-890). Consumers of
 // committed records get all records of a transaction, or none.
 //
-// Call Begin(), then Send(), and then Commit() or Abort(). After every error the
-// next Begin() continues, unless it fails with PRODUCER_FENCED.
+// Call Begin(), then Send(), and then Commit() or Abort(). After any error, the program can
+// continue with Begin(), unless Begin() fails with PRODUCER_FENCED.
 //
 // Send() and WhenRoom() may be called from any thread. Call all other methods on the executor, and
 // only one of Begin(), Commit(), Abort() and Close() at a time. Callbacks run on the executor,
@@ -62,8 +62,9 @@ class TransactionalProducer {
   // Begins a transaction. The first call fences all earlier instances.
   void Begin(Done done);
 
-  // Works like Producer::Send(); `done` may be null. If an accepted record fails, the transaction
-  // cannot commit, and further records are refused with the same error.
+  // Sends a record in the open transaction, like Producer::Send(); `done` may be null. If an
+  // accepted record fails, the transaction cannot commit, and further records are refused with the
+  // same error.
   absl::Status Send(const ProducerRecord& record, DeliveryDone done = nullptr);
   void WhenRoom(size_t bytes, absl::AnyInvocable<void()> room) {
     producer_.WhenRoom(bytes, std::move(room));
@@ -75,8 +76,9 @@ class TransactionalProducer {
   // transaction has not committed and never will. Otherwise its outcome is unknown; call Commit()
   // again to learn it, or Begin() to go on without knowing it.
   void Commit(Done done);
-  // Also commits the offsets of a group. Pass the result of GroupConsumer::OffsetsForTransaction(),
-  // even an error. This method cannot repeat a commit with an unknown outcome.
+  // Commits the transaction together with the offsets of a consumer group. Pass the result of
+  // GroupConsumer::OffsetsForTransaction(), even if it is an error. This overload cannot repeat a
+  // commit with an unknown outcome.
   void Commit(absl::StatusOr<v1::CommitOffsetsRequest> offsets, Done done);
   // Aborts the transaction. Even after an error it never commits. Does nothing if none is open.
   void Abort(Done done);
@@ -89,14 +91,15 @@ class TransactionalProducer {
 
   State state() const;
   void SetState(State state);
-  // Ends a call in a later task.
+  // Ends a call such as Begin() or Commit(). `done` runs in a later task.
   void Finish(State state, absl::Status result, Done done);
   MonotonicTime Deadline() const { return executor_.clock().Now() + options_.retry_timeout; }
   void Adopt(const absl::StatusOr<v1::TransactionalProducer>& result);
   // Remembers the first reason why the open transaction cannot commit.
   void Fail(const absl::Status& why);
   void SendOffsets(v1::CommitOffsetsRequest request);
-  // Commits or aborts, if the records and the offsets of the transaction have their results.
+  // Continues Commit() once all records and offsets have been answered. Aborts the transaction if
+  // any of them has failed.
   void ContinueCommit();
   void SendCommit(Done done);
   void SendAbort(MonotonicTime deadline, Done done);
@@ -111,20 +114,22 @@ class TransactionalProducer {
   CoordinatorCaller coordinator_;
   std::map<std::string, std::unique_ptr<CoordinatorCaller>> groups_;
 
-  // Send() holds the mutex while it adds a record, so that no record follows the end.
+  // Send() holds the mutex while it adds a record, so that no record is added after a commit or an
+  // abort has begun.
   mutable Mutex mutex_;
   State state_ ABSL_GUARDED_BY(mutex_) = State::kIdle;
   absl::Status failure_ ABSL_GUARDED_BY(mutex_);
   bool is_empty_ ABSL_GUARDED_BY(mutex_) = true;
 
-  // nullopt before the first answer of the coordinator.
+  // The producer id and epoch; nullopt before the first answer of the coordinator.
   std::optional<v1::TransactionalProducer> identity_;
-  // False if the coordinator may have another epoch, or an open transaction that is given up.
+  // True if the next transaction can use the current producer epoch. False if the coordinator may
+  // have another epoch, or an open transaction that this producer has abandoned.
   bool is_epoch_usable_ = false;
   // Counts the transactions, so that late answers are ignored.
   uint64_t transaction_ = 0;
   bool waits_for_offsets_ = false;
-  // Set while Commit() waits for records or offsets.
+  // The callback of Commit(), while Commit() waits for records or offsets.
   Done commit_done_;
   bool is_flushed_ = false;
   bool may_have_committed_ = false;

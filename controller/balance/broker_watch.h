@@ -12,10 +12,11 @@
 
 namespace conclave::controller {
 
-// What the balancer concludes from the brokers that are down.
+// The brokers and directories that are down, classified for the balancer by their downtime.
 struct Absences {
-  // The brokers that have been down for BalanceConfig::settle_time, and for gone_time.
+  // The brokers that have been down for at least BalanceConfig::settle_time.
   std::set<BrokerId> away;
+  // The brokers that have been down for at least BalanceConfig::gone_time.
   std::set<BrokerId> gone;
   // The directories that have been offline for gone_time.
   std::set<DirectoryId> gone_directories;
@@ -33,7 +34,8 @@ class BrokerWatch {
   void SetConfig(const BalanceConfig& config) { config_ = config; }
   // Call this after each change of the metadata.
   void Observe(const MetadataImage& image, MonotonicTime now);
-  // `image` must be the one that was observed last.
+  // Classifies the brokers and directories that are down by their downtime, and decides whether the
+  // balancer must pause. `image` must be the image from the last call of Observe().
   Absences Judge(const MetadataImage& image, MonotonicTime now) const;
 
  private:
@@ -41,8 +43,10 @@ class BrokerWatch {
     BrokerEpoch epoch;
     bool is_eligible = false;
     std::optional<MonotonicTime> down_since;
-    // The first and the last of a series of stops and starts without a quiet time between them.
+    // When the broker's latest series of stops and starts began. A series ends after
+    // BalanceConfig::settle_time without a stop or start.
     MonotonicTime first_change;
+    // When the broker last stopped or started.
     std::optional<MonotonicTime> last_change;
   };
 
@@ -50,7 +54,8 @@ class BrokerWatch {
 
   BalanceConfig config_;
   FeatureLevel level_;
-  // When the controller became active, or when the feature level was raised.
+  // When the balancer began to watch the brokers: when this controller became active, or when the
+  // feature level was last raised.
   MonotonicTime began_at_;
   std::map<BrokerId, Seen> brokers_;
   std::map<DirectoryId, MonotonicTime> offline_since_;

@@ -21,14 +21,14 @@ namespace conclave::controller {
 // The metadata must outlive this object. Not thread-safe.
 class ClusterModel {
  public:
-  // The two things that should be even: bytes, and bytes per second.
+  // The measures of load that the balancer evens out: stored bytes, and bytes per second.
   enum Measure { kBytes, kTraffic };
   using Load = std::array<double, 2>;
 
-  // Each replica counts with this many bytes more than it has, so that empty ones are spread, too.
+  // The model adds this to the size of each replica, so that empty replicas are balanced, too.
   static constexpr double kBaseBytes = 1 << 20;
 
-  // A broker or a disk.
+  // The load and the partitions of one broker or one disk.
   struct Holder {
     Load load = {};
     std::vector<size_t> partitions;
@@ -40,7 +40,7 @@ class ClusterModel {
     std::vector<size_t> disks;
     // True if the broker is active and not decommissioned.
     bool takes_part = false;
-    // The number of partitions whose preferred leader it is.
+    // The number of partitions that have this broker as their preferred leader.
     int leaders = 0;
   };
 
@@ -49,42 +49,45 @@ class ClusterModel {
     size_t node = 0;
     // True if the disk may get replicas, provided that it has room.
     bool accepts = false;
-    // Set if the disk must be emptied.
+    // Why all replicas must move off this disk; nullopt if they may stay.
     std::optional<v1::MoveReason> must_leave;
     // True if the broker is fenced or the directory is offline.
     bool is_down = false;
-    // 0 if it is unknown. Such a disk has room for everything.
+    // The size of the disk in bytes. 0 means unknown, and the model then assumes unlimited space.
     double capacity = 0;
-    // The broker copies nothing while fewer bytes are free.
+    // The broker pauses the copying of new replicas while the disk has fewer free bytes than this.
     double reserved = 0;
-    // The index of its Space.
+    // The index of the disk's file system in `spaces_`.
     size_t space = 0;
   };
 
   // A file system, which several disks of a broker may share.
   struct Space {
-    // The bytes in use when all copies have arrived, and how many of them will be deleted then.
+    // The bytes in use once all new replicas have been copied.
     double used = 0;
+    // The part of `used` that belongs to removed or moved replicas, and will be freed.
     double leaving = 0;
   };
 
   struct Item {
     PartitionId id;
     const Partition* state = nullptr;
-    // True if the topic is deleted. Only a repair or a decommission is a reason to copy it.
+    // True if the topic is deleted. Only a repair or a decommission moves such a partition.
     bool is_deleted = false;
-    // The disks of the replicas, that of the preferred leader first; now and before the plan.
+    // The disks of the replicas after the moves planned so far, the preferred leader first.
     std::vector<size_t> disks;
+    // The disks of the partition's replicas before planning began.
     std::vector<size_t> initial;
-    // The size of one replica, and what it adds to the load of its broker.
+    // The size of one replica.
     double bytes = 0;
+    // The load that one replica adds to its broker.
     Load load = {};
     uint64_t bytes_to_copy = 0;
     bool has_size = false;
-    // True if the plan may not change it any more, because it moves between two directories of a
-    // broker, or because its move must be cancelled.
+    // True if the plan may not change the partition any more, because it moves between two
+    // directories of a broker, or because its move must be cancelled.
     bool is_fixed = false;
-    // The most important reason among the planned changes.
+    // Why the plan changes this partition; the highest-priority reason if there are several.
     std::optional<v1::MoveReason> reason;
   };
 
@@ -96,9 +99,9 @@ class ClusterModel {
   const std::vector<Item>& items() const { return items_; }
   size_t rack_count() const { return rack_count_; }
   const Space& SpaceOf(const Disk& disk) const { return spaces_[disk.space]; }
-  // The partitions whose move by the balancer cannot end, because a new replica cannot be copied.
+  // The partitions whose balancer move cannot finish, because a new replica cannot be copied.
   const std::vector<size_t>& stuck() const { return stuck_; }
-  // The brokers whose load is not known, because they are down for now or have not answered.
+  // The brokers whose load is not known, because they are temporarily down or have not answered.
   const std::vector<size_t>& missing() const { return missing_; }
 
   const Node& NodeAt(const Item& item, size_t position) const {
@@ -106,14 +109,16 @@ class ClusterModel {
   }
   // Returns the position of the node's replica in `item.disks`; nullopt if it has none.
   std::optional<size_t> PositionOn(const Item& item, size_t node) const;
-  // Counts the replicas in a rack, except for the one at `position` and those that must leave.
+  // Counts the partition's replicas in `rack`. Skips the replica at `position`, and replicas on
+  // disks that must be emptied.
   int OthersInRack(const Item& item, size_t position, size_t rack) const;
-  // Returns true if a move of the replica to `node` spreads the partition over racks no worse.
+  // Returns true if moving the replica to `node` does not worsen the partition's spread over racks.
   bool KeepsRacks(const Item& item, size_t position, size_t node) const;
   // Returns true if the partition has a leader and no running move, and all replicas are in sync,
   // except perhaps the one at `position`.
   bool IsSettled(const Item& item, size_t position) const;
-  // Returns true if a goal other than a repair or a decommission may move the replica.
+  // Returns true if the balancer may move the replica, for example to even out load. Repairs and
+  // decommissions ignore this check.
   bool MayMove(const Item& item, size_t position) const {
     return !item.is_fixed && !item.is_deleted && !item.state->is_placed_by_hand &&
            IsSettled(item, position);
@@ -123,15 +128,15 @@ class ClusterModel {
     return !item.reason && !item.state->IsMoving() && CanHaveFuture(nodes_[node].id);
   }
 
-  // How full a move may make a disk. A move that is not needed for safety leaves a margin, so that
-  // the growth of the logs does not cause the next move at once. A missing replica is worse than
-  // a full disk, so its repair may go up to kRepairPercent.
+  // Selects the disk usage limit for a move's destination. Load balancing leaves a margin below the
+  // configured limit, so that log growth does not soon force another move. Replacing a lost replica
+  // may fill the disk up to kRepairPercent.
   enum class Fill { kToLimit, kWithMargin, kForRepair };
   static constexpr int kRepairPercent = 95;
   bool HasRoom(const Disk& disk, double bytes, Fill fill) const;
   // Returns how many bytes must leave the disk to bring it down to the limit; negative if none.
   double ExcessOf(const Disk& disk) const;
-  // Returns the least loaded disk of the node that has room, other than those of the item.
+  // Returns the least loaded disk of the node that has room, and has no replica of `item`.
   std::optional<size_t> BestDisk(size_t node, const Item& item, Fill fill) const;
 
   void MoveReplica(size_t item, size_t position, size_t disk, v1::MoveReason reason);

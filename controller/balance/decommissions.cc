@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
@@ -32,9 +31,8 @@ absl::Status CheckAnotherDirectoryRemains(const Broker& broker, const BalanceSta
            !state.IsDecommissioned(broker.id, each.id);
   });
   if (remains || goal.directory.IsNone()) return absl::OkStatus();
-  return MakeError(v1::POLICY_VIOLATION,
-                   absl::StrCat("this is the last usable directory of broker ", goal.broker.value(),
-                                "; decommission the whole broker instead"));
+  return MakeError(v1::POLICY_VIOLATION, "this is the last usable directory of broker ",
+                   goal.broker.value(), "; decommission the whole broker instead");
 }
 
 absl::Status CheckAnotherBrokerRemains(const MetadataImage& image, const Decommission& goal) {
@@ -42,9 +40,8 @@ absl::Status CheckAnotherBrokerRemains(const MetadataImage& image, const Decommi
     return each.first != goal.broker && !image.balance().IsDecommissioned(each.first);
   });
   if (remains || !goal.directory.IsNone()) return absl::OkStatus();
-  return MakeError(v1::POLICY_VIOLATION,
-                   absl::StrCat("broker ", goal.broker.value(),
-                                " is the last one of the cluster; start another broker first"));
+  return MakeError(v1::POLICY_VIOLATION, "broker ", goal.broker.value(),
+                   " is the last one of the cluster; start another broker first");
 }
 
 }  // namespace
@@ -106,11 +103,10 @@ absl::StatusOr<Decommission> CheckDecommission(Decommission goal, MetadataConten
   goal = RestOf(goal, metadata, loads);
   if (lack.empty() || goal.replicas == 0) return goal;
   const v1::BlockedMoves& first = lack.front();
-  return MakeError(v1::POLICY_VIOLATION,
-                   absl::StrCat("broker ", first.broker_id(), " has nowhere to move ",
-                                first.partitions(), " of its replicas, such as ",
-                                absl::StrJoin(first.examples(), ", "), ". The cause is that ",
-                                first.cause(), ". Nothing was changed. ", first.next_step()));
+  return MakeError(v1::POLICY_VIOLATION, "broker ", first.broker_id(), " has nowhere to move ",
+                   first.partitions(), " of its replicas, such as ",
+                   absl::StrJoin(first.examples(), ", "), ". The cause is that ", first.cause(),
+                   ". Nothing was changed. ", first.next_step());
 }
 
 absl::StatusOr<Change<v1::DecommissionBrokerResponse>> BeginDecommission(const MetadataImage& image,

@@ -10,48 +10,54 @@
 
 namespace conclave::controller {
 
-// A share counts as even if it differs from the fair one by at most this part.
+// A broker or disk is balanced if its load differs from its fair share by at most this fraction.
 inline constexpr double kTolerance = 0.1;
-// A replica is too small to matter for the load if it has less than this part of the average.
+// A replica is too small to matter for the load if it has less than this fraction of the average
+// replica's load.
 inline constexpr double kNegligible = 0.05;
-// Less traffic for each bin, in bytes per second, is no reason to move anything.
+// The balancer ignores traffic if the average per broker or disk is below this, in bytes per
+// second.
 inline constexpr double kLeastTraffic = 1 << 20;
 
 // Evens out bytes and traffic among bins, which are the brokers or the disks of one broker.
 //
 // It moves a replica only if one of the two bins is outside the tolerance, and the move closes a
-// good part of the gap between them. Each move lowers the sum of the squared loads, so the moves
-// end.
+// good part of the gap between them. Each move lowers the sum of the squared loads, so the
+// algorithm terminates.
 class LoadEvener {
  public:
   struct Bin {
     const ClusterModel::Holder* holder = nullptr;
     size_t node = 0;
-    // The bin's fair share of the bytes is proportional to this. All have equal shares of traffic.
+    // The relative capacity of this broker or disk. Its fair share of the stored bytes is
+    // proportional to this value; its share of the traffic is not.
     double size = 1;
   };
 
   struct Rules {
-    // Returns true if the replica may go from the first bin to the rack of the second.
+    // Returns true if the replica may leave the source broker or disk (first Bin) for the rack of
+    // the target (second Bin).
     std::function<bool(const ClusterModel::Item&, const Bin&, const Bin&)> may_leave;
-    // Returns the disk of the bin that would take the replica; nullopt if none would.
+    // Returns the destination disk for the replica within the given broker or disk; nullopt if no
+    // disk there can take the replica.
     std::function<std::optional<size_t>(const ClusterModel::Item&, const Bin&)> destination;
   };
 
   // `model` must outlive this object. `bins` must not be empty.
   LoadEvener(ClusterModel& model, std::vector<Bin> bins, Rules rules);
 
-  // Plans moves until none helps or `budget` is 0. Subtracts them from `budget`.
+  // Plans moves until no move improves the balance, or `budget` is 0. Each move decrements
+  // `budget`.
   void Run(size_t& budget);
 
-  // Returns the bins with the most and the fewest bytes if one is outside the tolerance, although
-  // the gap between them is as large as several replicas.
+  // Returns the fullest and the emptiest broker or disk, if their stored bytes are still
+  // unbalanced. Ignores a difference below twice the average replica size.
   std::optional<std::pair<Bin, Bin>> RemainingGap() const;
 
  private:
   using Measure = ClusterModel::Measure;
 
-  // The load of a bin as a multiple of its fair share.
+  // Returns the load of a broker or disk divided by its fair share; 1 means balanced.
   double ShareOf(size_t bin, Measure measure) const {
     return bins_[bin].holder->load[measure] / fair_[bin][measure];
   }
@@ -61,7 +67,8 @@ class LoadEvener {
   bool MoveBetween(size_t source, size_t target, Measure measure);
   // Returns by how much the move would lower the sum of the squared loads.
   double GainOf(const ClusterModel::Item& item, size_t source, size_t target) const;
-  // Returns the bytes of the replica that would help most without causing another move.
+  // Returns the size of the replica whose move from `source` to `target` would balance them best,
+  // without making another move necessary.
   double IdealBytes(size_t source, size_t target) const;
 
   ClusterModel& model_;
@@ -70,10 +77,14 @@ class LoadEvener {
   std::vector<ClusterModel::Load> fair_;
   ClusterModel::Load total_ = {};
   double replicas_ = 0;
-  // Traffic counts only if there is enough of it.
+  // The kinds of load to balance: always stored bytes, and traffic if its average per broker or
+  // disk reaches kLeastTraffic.
   std::vector<Measure> measures_ = {ClusterModel::kBytes};
-  // What has been tried in vain: pairs of bins, and pairs of a bin and a rack.
+  // Caches failed searches: true for each pair of brokers or disks (source, target) between which
+  // no useful move was found.
   std::vector<bool> failed_pairs_;
+  // Caches failed searches: true for each pair (source broker or disk, target rack) between which
+  // no replica may move.
   std::vector<bool> failed_racks_;
 };
 

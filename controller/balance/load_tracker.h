@@ -31,16 +31,17 @@ class LoadTracker {
   };
 
   struct PartitionLoad {
-    // The size of the leader's log; nullopt if no leader has reported it yet. With a tier, it is
-    // the size of the largest replica, because new replicas grow to that.
+    // The size of the leader's log; nullopt if no leader has reported it yet. For a tiered
+    // partition, it is the size of the largest replica, because a new replica will grow to that
+    // size.
     std::optional<uint64_t> bytes;
-    // An estimate of the bytes that a new replica must copy. The bucket has the others.
+    // An estimate of the bytes that a new replica must copy. The rest of the log is in the bucket.
     uint64_t bytes_to_copy = 0;
     // The bytes per second that one replica appends and sends to consumers, averaged over minutes.
     double traffic = 0;
     std::vector<Log> logs;
 
-    // Returns nullptr if the directory has not reported a log.
+    // Returns the partition's log in `directory`; nullptr if no such log was reported.
     const Log* In(DirectoryId directory) const;
   };
 
@@ -51,17 +52,19 @@ class LoadTracker {
     // The size of logs that the broker has removed recently. Their files may still exist.
     uint64_t freed = 0;
     bool is_writable = false;
-    // See v1::DirectoryDescription.
+    // The broker pauses the copying of new replicas while the disk has fewer free bytes than this.
     uint64_t reserved = 0;
     uint64_t file_system = 0;
   };
 
-  // `answers` must have the logs.
+  // Updates the sizes and rates from the brokers' responses. `answers` must come from
+  // DescribeBroker requests with `with_logs`.
   void Update(const MetadataContents& metadata, const BrokerAnswers& answers, MonotonicTime now);
 
   // Returns an empty load for an unknown partition.
   const PartitionLoad& LoadOf(const PartitionId& id) const;
-  // Returns nullptr unless the last answers have described the directory.
+  // Returns the disk usage of a directory; nullptr if the brokers' latest responses do not include
+  // the directory.
   const Disk* FindDisk(DirectoryId directory) const;
 
  private:

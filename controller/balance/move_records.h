@@ -9,8 +9,8 @@
 
 namespace conclave::controller {
 
-// A plan is older than the metadata. These functions leave out each move whose partition has
-// changed since, or whose new replicas cannot be copied any more.
+// The metadata may change while the balancer plans. These functions skip each move whose partition
+// has changed meanwhile, or whose new replicas cannot be copied any more.
 
 // Adds the records that start the moves, and returns the moves that have started.
 std::vector<PlannedMove> StartMoves(const MetadataImage& image, const ReplicaReports& reports,

@@ -7,9 +7,10 @@
 
 namespace conclave::controller {
 
-// Returns the planned moves that may start now. A broker sends and receives only a few large copies
-// at a time, so that each of them ends soon. Moves that keep records safe do not wait for those
-// that even out the load. While an operator has paused the balancer, only decommissions go on.
+// Returns the planned moves that may start now. A broker sends and receives only a few large
+// replicas at a time, so that each move ends soon. Moves that protect against data loss do not wait
+// for moves that balance the load. While an operator has paused the balancer, only decommissions go
+// on.
 std::vector<PlannedMove> SelectMoves(const BalancePlan& plan, const MetadataContents& metadata,
                                      const LoadTracker& loads);
 

@@ -28,11 +28,11 @@ class Obstacles {
     kBrokerMissing,
   };
 
-  // `broker` has the replica that should move.
+  // Notes that `cause` blocks the move of the partition's replica away from `broker`.
   void Add(v1::MoveReason reason, BrokerId broker, Cause cause, const PartitionId& partition) {
     groups_[{reason, broker, cause}].push_back(partition);
   }
-  // Adds an obstacle that concerns no single partition.
+  // Adds a cause that blocks moves but belongs to no specific partition.
   void Add(v1::MoveReason reason, BrokerId broker, Cause cause) {
     groups_[{reason, broker, cause}];
   }
@@ -40,7 +40,7 @@ class Obstacles {
   // Returns one entry for each reason, broker and cause, the most important reason first.
   std::vector<v1::BlockedMoves> Describe(const MetadataContents& metadata,
                                          const BalanceConfig& config) const;
-  // Returns only those obstacles that keep a decommission from ever ending.
+  // Returns only the causes that block a decommission permanently.
   Obstacles LackOfCapacity() const;
 
  private:

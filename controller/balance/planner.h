@@ -12,27 +12,29 @@ namespace conclave::controller {
 // One change of a partition's replicas.
 struct PlannedMove {
   PartitionId id;
-  // The move is outdated if the partition has another epoch.
+  // The partition epoch at planning time. The move is outdated if the epoch has changed since.
   PartitionEpoch epoch;
   v1::MoveReason reason = v1::MOVE_REASON_LOAD;
   // The replicas afterwards, the preferred leader first.
   std::vector<PartitionReplica> target;
-  // The replicas that must be copied, and the size of each.
+  // The new replicas, which must be copied.
   std::vector<PartitionReplica> copies;
+  // The bytes to copy for each new replica.
   uint64_t bytes = 0;
-  // True if the only copy is in another directory of a broker that has a replica.
+  // True if the move only takes one replica to another directory of the same broker.
   bool is_within_broker = false;
 };
 
 struct BalancePlan {
-  // The most important ones come first.
+  // The most important moves come first.
   std::vector<PlannedMove> moves;
   // The running moves to cancel. Only `id` and `epoch` are set.
   std::vector<PlannedMove> stuck;
   Obstacles obstacles;
 };
 
-// Limits the time of a plan. The next plan continues where this one has ended.
+// The maximum number of balancing moves in one plan, which limits the planning time. The next plan
+// makes the remaining moves.
 inline constexpr size_t kMaxEveningMoves = 20'000;
 
 // Plans all moves that the goals of the balancer need, whether or not it is paused

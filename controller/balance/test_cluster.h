@@ -41,7 +41,7 @@ class TestCluster {
     }
   }
 
-  // The replicas are in the first directories of their brokers.
+  // Adds `count` partitions, with replicas in the first data directory of each of `brokers`.
   void AddPartitions(int count, const std::vector<int>& brokers, uint64_t bytes = kGiB,
                      uint64_t bytes_per_second = 0) {
     for (int i = 0; i < count; ++i) {
@@ -118,7 +118,7 @@ class TestCluster {
     copied += move.bytes * move.copies.size();
   }
 
-  // Applies plans until one is empty. Returns false if none is.
+  // Applies plans until one is empty. Returns false if the plans do not converge.
   bool Settle() {
     for (int round = 0; round < 12; ++round) {
       const BalancePlan plan = Plan();
@@ -137,7 +137,8 @@ class TestCluster {
     return bytes;
   }
 
-  // Adds `values` of each partition to all its brokers, or only to its preferred leader.
+  // Returns, for each broker, the sum of the per-partition `values` over its replicas. With
+  // `only_leaders`, only preferred leaders count.
   std::map<int, uint64_t> SumByBroker(const std::vector<uint64_t>& values,
                                       bool only_leaders = false) {
     std::map<int, uint64_t> sums;
@@ -155,7 +156,7 @@ class TestCluster {
     return SumByBroker(std::vector<uint64_t>(sizes.size(), 1), true);
   }
 
-  // Returns the cause of the first obstacle of a goal; empty if there is none.
+  // Returns the first cause that blocks moves with this reason; empty if there is none.
   std::string WhyBlocked(v1::MoveReason reason) {
     for (const v1::BlockedMoves& blocked : Plan().obstacles.Describe(metadata, config)) {
       if (blocked.reason() == reason) return blocked.cause();

@@ -14,19 +14,20 @@ namespace conclave::controller {
 // (docs/decisions/0080-tiers-in-the-broker.md). The controller never talks to the store. Brokers do
 // that, and report the results.
 
-// Replaces the pointers to tiers. Each proposal gets its own result; see CheckTierCommit().
+// Updates the pointers to the manifests of tiered partitions. Each proposal gets its own result;
+// see CheckTierCommit().
 absl::StatusOr<Change<v1::CommitTiersResponse>> CommitTiers(const MetadataImage& image,
                                                             const v1::CommitTiersRequest& request,
                                                             Now now);
 
-// Stores a new bucket, a new owner number, a restore, or the end of purges. A repeated request
-// changes nothing.
+// Stores what a broker reports: a new bucket, a new ownership claim, a restore, or that the objects
+// of purged topics are deleted. A repeated request changes nothing.
 absl::StatusOr<Change<v1::ReportBucketResponse>> ReportBucket(
     const MetadataImage& image, const ReplicaReports& reports,
     const v1::ReportBucketRequest& request, Now now);
 
-// Begins a flush, or removes the bucket from the cluster. A removal needs answers of the brokers
-// with their logs.
+// Asks the brokers to upload all pending data (a flush), or detaches the bucket from the cluster.
+// For detaching, the responses in `brokers` must list the brokers' logs.
 absl::StatusOr<Change<v1::AlterBucketResponse>> AlterBucket(const MetadataImage& image,
                                                             const BrokerAnswers& brokers,
                                                             const v1::AlterBucketRequest& request,

@@ -90,7 +90,7 @@ TEST_F(BucketChangesTest, RestoresATopicWithMorePartitionsThanOneRequestMayCreat
   const absl::StatusOr<Batches> batches = Report();
   ASSERT_EQ(batches.status(), absl::OkStatus());
   Apply(*batches);
-  const Topic& restored = *image_.FindTopic(metadata_testing::TopicNumber(1));
+  const Topic& restored = *image_.FindTopicIncludingDeleted(metadata_testing::TopicNumber(1));
   ASSERT_EQ(restored.partitions.size(), 11'500u);
   EXPECT_EQ(restored.partitions[11'499].leader_epoch, restored.partitions[0].leader_epoch);
   EXPECT_EQ(image_.bucket().RestoredEndOf(uploaded)->offset, Offset(42));

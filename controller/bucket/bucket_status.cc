@@ -43,8 +43,9 @@ std::optional<v1::HealthFinding> FindUnusedBucket(const MetadataImage& image) {
                             "This cluster only rehearses a restore.",
                             "Remove the cluster after the rehearsal.");
   }
-  for (auto topic = image.topics().begin();
-       !image.bucket().is_set() && !finding && topic != image.topics().end(); ++topic) {
+  for (auto topic = image.topics_including_deleted().begin();
+       !image.bucket().is_set() && !finding && topic != image.topics_including_deleted().end();
+       ++topic) {
     if (topic->second->deletion || !AsksForUploads(topic->second->configs)) continue;
     finding =
         BucketFinding(v1::HEALTH_PROBLEM_BUCKET_UNUSED,
@@ -106,7 +107,7 @@ v1::BucketTopic DescribeBucketTopic(const MetadataImage& image, const Topic& top
 // A partition without a leader, or with a leader that has not answered, counts as not flushed.
 int32_t CountUnflushed(const MetadataImage& image, const v1::GetBucketResponse& status) {
   std::map<int32_t, int32_t> expected;
-  for (const auto& [id, topic] : image.topics()) {
+  for (const auto& [id, topic] : image.topics_including_deleted()) {
     if (TierModeOf(image, *topic) == TierMode::kNone) continue;
     for (const Partition& partition : topic->partitions) ++expected[partition.leader.value()];
   }
@@ -145,7 +146,7 @@ v1::GetBucketResponse DescribeBucket(const MetadataImage& image, const BrokerAns
   if (!image.bucket().is_set()) return status;
   *status.mutable_bucket() = image.bucket().record();
   std::map<std::string, const Topic*> topics;
-  for (const auto& [id, topic] : image.topics()) {
+  for (const auto& [id, topic] : image.topics_including_deleted()) {
     if (!topic->deletion && topic->name != kTransactionStateTopic) topics[topic->name] = &*topic;
   }
   for (const auto& [name, topic] : topics)

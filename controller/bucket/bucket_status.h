@@ -10,7 +10,8 @@
 
 namespace conclave::controller {
 
-// Describes the bucket and its topics, and finds out how far the last flush has come.
+// Returns the status of the bucket and its topics, with the upload progress of the last requested
+// flush.
 v1::GetBucketResponse DescribeBucket(const MetadataImage& image, const BrokerAnswers& brokers);
 
 std::vector<v1::HealthFinding> FindBucketProblems(const MetadataImage& image,

@@ -2,18 +2,17 @@
 
 #include <algorithm>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/producer_id_ranges.h"
+#include "common/data/bucket/metadata_backup.h"
 #include "common/data/feature/level_gate.h"
 #include "common/data/metadata/acl.h"
 #include "common/data/metadata/acl_set.h"
 #include "common/data/metadata/history_mark.h"
 #include "common/data/metadata/topic.h"
 #include "common/data/metadata/topic_name.h"
-#include "common/data/tier/metadata_backup.h"
 #include "conclave/v1/admin.pb.h"
 #include "conclave/v1/errors.pb.h"
 #include "conclave/v1/security_records.pb.h"
@@ -174,8 +173,8 @@ absl::Status RestorePlan::AddAllTopics(const v1::MetadataBackup& backup, int32_t
                                        Random& random) {
   std::vector<const v1::TopicBackup*> ordinary;
   for (const v1::TopicBackup& topic : backup.topics()) {
-    if (image_.FindTopic(TopicId::FromBytes(topic.topic().topic_id()).value_or(TopicId())) !=
-        nullptr)
+    if (image_.FindTopicIncludingDeleted(
+            TopicId::FromBytes(topic.topic().topic_id()).value_or(TopicId())) != nullptr)
       continue;
     // A deleted topic comes first, because another topic may have its name.
     if (topic.topic().has_deleted_unix_ms() || IsInternalTopicName(topic.topic().name())) {
@@ -202,8 +201,8 @@ absl::Status RestorePlan::AddPartitions(const v1::TopicBackup& topic, int32_t le
   v1::CreatePartitionsRequest request;
   request.set_topic(topic.topic().name());
   for (;;) {
-    const Topic* created =
-        image_.FindTopic(TopicId::FromBytes(topic.topic().topic_id()).value_or(TopicId()));
+    const Topic* created = image_.FindTopicIncludingDeleted(
+        TopicId::FromBytes(topic.topic().topic_id()).value_or(TopicId()));
     if (created == nullptr)
       return MakeError(v1::INVALID_REQUEST, "the backup of the metadata has an invalid topic");
     const auto present = static_cast<int32_t>(created->partitions.size());
@@ -226,8 +225,8 @@ absl::Status RestorePlan::AddTopics(const std::vector<const v1::TopicBackup*>& t
   for (const v1::CreateTopicResult& result : change.response.topics()) {
     const absl::Status created = StatusFromError(result.error());
     if (!created.ok())
-      return MakeError(ErrorCodeOf(created), absl::StrCat("cannot restore topic ", result.name(),
-                                                          ": ", created.message()));
+      return MakeError(ErrorCodeOf(created), "cannot restore topic ", result.name(), ": ",
+                       created.message());
   }
   SetLeaderEpochs(leader_epoch, change.batches);
   for (v1::MetadataBatch& batch : change.batches) {

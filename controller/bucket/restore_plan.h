@@ -20,20 +20,21 @@ namespace conclave::controller {
 // Plans the records that bring the backup of another cluster into a new one. The topics keep their
 // ids, and are placed on the present brokers. Users that exist already stay as they are.
 //
-// A change of the active controller may end the records after any batch. The first one therefore
-// marks the restore as unfinished, so that no partition is served, and the last one removes the
-// mark. A second plan continues an unfinished restore.
+// After a controller failover, only some of the batches may be committed. The first batch therefore
+// marks the restore as unfinished, so that no partition is served. The last batch removes the mark.
+// A second plan continues an unfinished restore.
 class RestorePlan {
  public:
   // `reports` must outlive this object.
   RestorePlan(MetadataImage image, const ReplicaReports& reports, Now now)
       : image_(std::move(image)), reports_(reports), now_(now) {}
 
-  // Returns an error if a topic cannot be created, or if the backup is invalid. Call this once.
+  // Builds the metadata batches of the restore. Returns an error if a topic cannot be created, or
+  // if the backup is invalid. Call this once.
   absl::StatusOr<Batches> Make(v1::BucketRecord bucket, const v1::ReportBucketRequest& request);
 
  private:
-  // Checks the batches on the copy of the metadata, and adds them to the result.
+  // Validates the batches by applying them to `image_`, and adds them to the result.
   absl::Status Add(Batches batches);
   absl::Status AddBucket(const v1::BucketRecord& bucket);
   absl::Status AddRestoredEnds(const v1::MetadataBackup& backup, int32_t leader_epoch);
@@ -42,7 +43,7 @@ class RestorePlan {
   absl::Status AddTopics(const std::vector<const v1::TopicBackup*>& topics, int32_t leader_epoch,
                          Random& random);
 
-  // Adds the partitions that one batch could not create.
+  // Adds the partitions that did not fit into the batch that created the topic.
   absl::Status AddPartitions(const v1::TopicBackup& topic, int32_t leader_epoch, Random& random);
 
   MetadataImage image_;

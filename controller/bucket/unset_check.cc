@@ -37,7 +37,7 @@ std::string AdviceOnLongerLogs(const MetadataImage& image, const BrokerAnswers& 
   for (const auto& [id, replicas] : sizes) {
     const uint64_t difference = replicas.rbegin()->first - replicas.begin()->first;
     if (difference <= most || image.FindPartition(id) == nullptr) continue;
-    const Topic& topic = *image.FindTopic(id.topic);
+    const Topic& topic = *image.FindTopicIncludingDeleted(id.topic);
     if (!PartitionTier::Of(image, topic, id.index).HasRecords()) continue;
     most = difference;
     advice =
@@ -72,17 +72,16 @@ absl::Status CheckUnsetLosesNothing(const MetadataImage& image, const BrokerAnsw
   absl::Status result;
   image.bucket().ForEachTier([&](const PartitionId& id, const v1::TierPointer&) {
     if (!result.ok()) return;
-    const Topic& topic = *image.FindTopic(id.topic);
+    const Topic& topic = *image.FindTopicIncludingDeleted(id.topic);
     const PartitionTier tier = PartitionTier::Of(image, topic, id.index);
     // A replica leads only after it has downloaded the backup.
     const bool may_be_loading =
         tier.is_outdated || (tier.start() < tier.end() && !served.contains(id));
     if (!tier.HasRecords() && !may_be_loading) return;
-    result = MakeError(
-        v1::POLICY_VIOLATION,
-        absl::StrCat("topic ", topic.name, " has records that may be only in the bucket. ",
-                     RemedyFor(topic, tier), ", or accept their loss with --allow-deletion",
-                     AdviceOnLongerLogs(image, brokers)));
+    result = MakeError(v1::POLICY_VIOLATION, "topic ", topic.name,
+                       " has records that may be only in the bucket. ", RemedyFor(topic, tier),
+                       ", or accept their loss with --allow-deletion",
+                       AdviceOnLongerLogs(image, brokers));
   });
   return result;
 }

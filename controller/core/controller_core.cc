@@ -149,10 +149,9 @@ absl::StatusOr<Change<NoResponse>> ControllerCore::Bootstrap(ClusterId id, Now n
   const ClusterId known = speculative_.cluster_id();
   if (known == id && !speculative_.history().quorum.IsNone()) return Change<NoResponse>();
   if (known != id && !known.IsNone()) {
-    return MakeError(v1::INCONSISTENT_CLUSTER_ID,
-                     absl::StrCat("this controller was formatted for cluster ", id.ToString(),
-                                  ", but its log belongs to cluster ", known.ToString(),
-                                  "; check its data directory"));
+    return MakeError(v1::INCONSISTENT_CLUSTER_ID, "this controller was formatted for cluster ",
+                     id.ToString(), ", but its log belongs to cluster ", known.ToString(),
+                     "; check its data directory");
   }
   BatchBuilder builder(now.wall);
   v1::MetadataRecord record;

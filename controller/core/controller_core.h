@@ -51,7 +51,7 @@ class ControllerCore {
   struct Options {
     Duration broker_session_timeout = Duration::Milliseconds(6000);
     Duration broker_session_grace = Duration::Milliseconds(200);
-    // The time between two checks of LeaderBalance; zero disables them.
+    // The interval of automatic preferred leader elections; zero disables them.
     Duration leader_balance_interval = Duration::Seconds(300);
     Duration power_loss_election_wait = Duration::Seconds(30);
     // The highest feature level of this controller. A new cluster starts with it.
@@ -118,15 +118,17 @@ class ControllerCore {
                                                              Now now, Duration quorum_silence = {});
   // Fences brokers whose sessions have expired, or that no node hears from; see SilentBrokers.
   Batches Tick(Now now);
-  // Returns the partitions that should return to their preferred leaders now, each only once in an
-  // interval. Call it after the batches of Tick() were appended.
+  // Returns the partitions that should return to their preferred leaders now. A partition is
+  // returned at most once per `leader_balance_interval`. Call it after the batches of Tick() were
+  // appended.
   std::vector<PartitionId> TakeDueElections(Now now);
-  // Elects the preferred replicas of those partitions in which that is possible.
+  // Elects the preferred leader of each partition in `ids`, where possible.
   Batches ElectPreferred(const std::vector<PartitionId>& ids, Now now) const;
   // Returns the time of the next call of Tick(); Never() if the core is not active.
   MonotonicTime NextDeadline() const;
 
-  // The brokers whose last registration was refused because of their history, with the reasons.
+  // The brokers whose last registration was refused because their metadata has diverged from the
+  // controller's, with the reasons.
   const std::map<BrokerId, std::string>& other_histories() const { return other_histories_; }
   // What the brokers have reported; empty if the core is not active.
   const ReplicaReports& reports() const { return reports_; }
@@ -134,7 +136,8 @@ class ControllerCore {
   // Returns why each fenced broker is fenced, as text for operators. Brokers that have not
   // contacted this controller are missing.
   std::map<BrokerId, std::string> FencedReasons() const;
-  // How often this process has fenced a broker that no node heard from, and the last such broker.
+  // The number of times that this controller has fenced a broker that no node heard from, and the
+  // last such broker.
   struct SilentFencings {
     uint64_t count = 0;
     BrokerId last = kNoBroker;
@@ -166,8 +169,9 @@ class ControllerCore {
 
  private:
   absl::Status CheckActive() const;
-  // Returns why a fenced broker cannot be unfenced after this heartbeat, or "" if it can be. If
-  // `is_behind`, this is also the reason to fence an unfenced broker.
+  // Returns why a fenced broker must stay fenced after this heartbeat, or "" if it may be unfenced.
+  // `is_behind` means that the broker's metadata is too old; only this reason also fences an active
+  // broker.
   std::string ReasonToStayFenced(const Broker& broker, const v1::BrokerHeartbeat& heartbeat,
                                  bool is_behind) const;
   // Ends the session of a broker that no node hears from, and adds it to `ended`.
@@ -177,7 +181,8 @@ class ControllerCore {
   // Unfences the broker and acts on the reports about its replicas.
   Batches Unfence(const Broker& broker, Now now) const;
   Batches ActOnReports(const Broker& broker, Now now) const;
-  // Adds the changes of partitions to `plan`, and those of the broker to `builder`.
+  // Adds to `plan` the partition changes that the broker's reports about its disks and replicas
+  // require.
   void PlanForReports(const Broker& broker, LeadershipPlan& plan) const;
   Batches GrowOffsetsTopicIfDue(Now now);
   Batches BeginStop(const Broker& broker, Now now) const;

@@ -61,8 +61,8 @@ absl::Status CheckIsr(const MetadataImage& image, const PartitionId& id,
 
 absl::Status CheckElr(const MetadataImage& image, const PartitionId& id,
                       const Partition& partition) {
-  const size_t minimum =
-      EffectiveMinInsyncReplicas(image.FindTopic(id.topic)->configs, partition.ReplicasForMinIsr());
+  const size_t minimum = EffectiveMinInsyncReplicas(
+      image.FindTopicIncludingDeleted(id.topic)->configs, partition.ReplicasForMinIsr());
   if (partition.leader == kNoBroker || partition.elr.empty() || partition.isr.size() < minimum) {
     return absl::OkStatus();
   }
@@ -92,7 +92,7 @@ absl::Status CheckReassignment(const MetadataImage& image, const PartitionId& id
 
 template <class Visit>
 absl::Status ForEachPartition(const MetadataImage& image, Visit visit) {
-  for (const auto& [topic_id, topic] : image.topics()) {
+  for (const auto& [topic_id, topic] : image.topics_including_deleted()) {
     for (size_t i = 0; i < topic->partitions.size(); ++i) {
       const PartitionId id{topic_id, PartitionIndex(static_cast<int32_t>(i))};
       RETURN_IF_ERROR(visit(id, topic->partitions[i]));
@@ -133,7 +133,7 @@ absl::Status CheckImage(const MetadataImage& image) {
     return CheckReassignment(image, id, partition);
   };
   RETURN_IF_ERROR(ForEachPartition(image, check));
-  for (const auto& [id, topic] : image.topics()) {
+  for (const auto& [id, topic] : image.topics_including_deleted()) {
     if (topic->configs != WithDefaults(topic->own_configs, image.DefaultsOfTopic(topic->name)))
       return Violation({id, PartitionIndex(0)}, "the topic lacks a default of the cluster");
   }
@@ -143,7 +143,7 @@ absl::Status CheckImage(const MetadataImage& image) {
 absl::Status CheckEveryPartitionHasLeader(const MetadataImage& image) {
   return ForEachPartition(image, [&](const PartitionId& id, const Partition& partition) {
     if (partition.leader != kNoBroker) return absl::OkStatus();
-    const ConfigMap& configs = image.FindTopic(id.topic)->configs;
+    const ConfigMap& configs = image.FindTopicIncludingDeleted(id.topic)->configs;
     const auto unclean = configs.find("unclean.leader.election.enable");
     // An active replica that has lost power leads as soon as it has been compared with the others.
     const bool awaits_comparison =
@@ -151,7 +151,7 @@ absl::Status CheckEveryPartitionHasLeader(const MetadataImage& image) {
         std::ranges::any_of(partition.stopped_uncleanly,
                             [&](BrokerId broker) { return IsUnfenced(image, broker, partition); });
     const bool any = unclean != configs.end() && unclean->second == "true" && !awaits_comparison &&
-                     !image.FindTopic(id.topic)->deletion;
+                     !image.FindTopicIncludingDeleted(id.topic)->deletion;
     for (const PartitionReplica& replica : partition.replicas) {
       const Broker* broker = image.FindBroker(replica.broker);
       if (image.IsEligible(broker->id, partition) &&

@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/types/strong_int.h"
@@ -93,10 +92,8 @@ Change<v1::UpdateLinkResponse> ReplaceCopiedAcls(const MetadataImage& image,
     const size_t count =
         valid.ok() ? static_cast<size_t>(std::ranges::count_if(resource.acls(), is_new)) : 0;
     if (count > 0 && present.size() + added.size() + count > kMaxAclsForLinks)
-      valid =
-          MakeError(v1::POLICY_VIOLATION,
-                    absl::StrCat("the cluster would have more than ", kMaxAclsForLinks,
-                                 " ACLs. Use --acls none, and create ACLs with prefixes instead"));
+      valid = MakeError(v1::POLICY_VIOLATION, "the cluster would have more than ", kMaxAclsForLinks,
+                        " ACLs. Use --acls none, and create ACLs with prefixes instead");
     *response.add_results() = ErrorFromStatus(valid);
     if (!valid.ok()) continue;
     replaced.emplace(resource.type(), resource.name());

@@ -110,8 +110,9 @@ absl::StatusOr<Change<v1::UpdateLinkResponse>> PromoteTopics(
       continue;
     }
     ASSIGN_OR_RETURN(*batch.add_records()->mutable_linked_topic(),
-                     PromotedRecord(image, *image.FindTopic(id), reports, promotion.is_forced()));
-    next.add_promoted_topics(image.FindTopic(id)->name);
+                     PromotedRecord(image, *image.FindTopicIncludingDeleted(id), reports,
+                                    promotion.is_forced()));
+    next.add_promoted_topics(image.FindTopicIncludingDeleted(id)->name);
   }
   if (found != asked.size()) return ChangedMeanwhile("the set of linked topics");
   if (promotion.finishes()) {

@@ -10,12 +10,13 @@
 namespace conclave::controller {
 
 // Stores the new states that leaders have sent for their linked partitions. Each partition gets its
-// own result. A rewind raises the leader epoch in the same batch.
+// own result. A rewind (a truncation to match the source cluster) raises the leader epoch in the
+// same batch.
 Change<v1::UpdateLinkResponse> ChangeCopies(const MetadataImage& image,
                                             const v1::UpdateLinkRequest& request, Now now);
 
-// Opens all topics of the promotion for producers, in one batch. Returns INVALID_UPDATE_VERSION if
-// the link or a partition has changed since the broker has checked it.
+// Promotes read-only mirror topics to writable topics, all in one batch. Returns
+// INVALID_UPDATE_VERSION if the link or a partition has changed since the broker has checked it.
 absl::StatusOr<Change<v1::UpdateLinkResponse>> PromoteTopics(
     const MetadataImage& image, const v1::LinkRecord& link,
     const v1::UpdateLinkRequest::Promotion& promotion, Now now);

@@ -3,7 +3,6 @@
 #include <cstdint>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/types/ids.h"
@@ -61,7 +60,8 @@ absl::StatusOr<Change<v1::RepairLinkResponse>> RepairLink(const MetadataImage& i
   v1::RepairLinkResponse response;
   for (const TopicId topic : topics) {
     if (image.links().CopyingLinkOf(topic) == 0) continue;
-    for (int32_t i = 0; i < static_cast<int32_t>(image.FindTopic(topic)->partitions.size()); ++i) {
+    for (int32_t i = 0;
+         i < static_cast<int32_t>(image.FindTopicIncludingDeleted(topic)->partitions.size()); ++i) {
       v1::MetadataRecord record;
       v1::LinkedPartitionRecord& copy = *record.mutable_linked_partition() =
           image.links().CopyOf({topic, PartitionIndex(i)});
@@ -83,12 +83,11 @@ absl::StatusOr<Change<v1::DeleteLinkResponse>> DeleteLink(const MetadataImage& i
   for (const TopicId topic : image.links().TopicsOf(present->id())) {
     if (request.allow_loss() || image.links().CopyingLinkOf(topic) == 0) continue;
     return WithCause(
-        MakeError(v1::POLICY_VIOLATION,
-                  absl::StrCat("link \"", request.name(), "\" still copies topics such as ",
-                               image.FindTopic(topic)->name,
-                               ". Without the link, they accept producers, but may lack records of "
-                               "the source. To finish a move, first run 'conclave link promote ",
-                               request.name(), "'")),
+        MakeError(v1::POLICY_VIOLATION, "link \"", request.name(),
+                  "\" still copies topics such as ", image.FindTopicIncludingDeleted(topic)->name,
+                  ". Without the link, they accept producers, but may lack records of "
+                  "the source. To finish a move, first run 'conclave link promote ",
+                  request.name(), "'"),
         v1::Error::LOSS_NOT_ALLOWED);
   }
   v1::LinkRecord link = *present;

@@ -11,7 +11,7 @@
 namespace conclave::controller {
 
 // These functions decide the requests that change links (docs/decisions/0081-links.md). The
-// messages explain the rules and the errors.
+// comments in link.proto and link_updates.proto explain the rules and the errors.
 
 absl::StatusOr<Change<v1::AlterLinkResponse>> AlterLink(const MetadataImage& image,
                                                         const v1::AlterLinkRequest& request,

@@ -5,7 +5,7 @@
 
 namespace conclave::controller {
 
-// Derives the field `findings` from the other fields.
+// Finds the health problems of a cluster link in `status`, and adds them to `status.findings`.
 void AddLinkFindings(v1::LinkStatus& status);
 
 }  // namespace conclave::controller

@@ -12,8 +12,8 @@
 
 namespace conclave::controller {
 
-// Joins the metadata with the reports of the brokers. Returns RESOURCE_NOT_FOUND if the request
-// names an unknown link.
+// Returns the status of cluster links, built from the metadata and the reports of the brokers.
+// Returns RESOURCE_NOT_FOUND if the request names an unknown link.
 absl::StatusOr<v1::GetLinksResponse> DescribeLinks(const MetadataImage& image,
                                                    const BrokerAnswers& brokers,
                                                    const v1::GetLinksRequest& request);

@@ -7,7 +7,6 @@
 #include <string>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/random/random.h"
@@ -108,21 +107,17 @@ class TopicFollower {
 
   absl::Status TakeOver(const Topic& topic, const Wanted& wanted) {
     if (const v1::LinkRecord* other = image_.links().Find(image_.links().CopyingLinkOf(topic.id)))
-      return MakeError(
-          v1::TOPIC_ALREADY_EXISTS,
-          absl::StrCat("the link \"", other->name(),
-                       "\" copies a topic with this name. Exclude it from one of the links"));
+      return MakeError(v1::TOPIC_ALREADY_EXISTS, "the link \"", other->name(),
+                       "\" copies a topic with this name. Exclude it from one of the links");
     if (std::ranges::count(link_.topics_to_take_over(), topic.id.ToBytes()) == 0) {
       return MakeError(v1::TOPIC_ALREADY_EXISTS,
                        "a topic with this name exists here. Delete that topic, exclude it with "
                        "'conclave link alter --exclude-topics', or create a link with --take-over");
     }
     if (static_cast<int32_t>(topic.partitions.size()) > wanted.partitions()) {
-      return MakeError(
-          v1::INVALID_PARTITIONS,
-          absl::StrCat("it has ", topic.partitions.size(), " partitions here, but only ",
-                       wanted.partitions(),
-                       " at the source. Add partitions at the source, or delete the topic here"));
+      return MakeError(v1::INVALID_PARTITIONS, "it has ", topic.partitions.size(),
+                       " partitions here, but only ", wanted.partitions(),
+                       " at the source. Add partitions at the source, or delete the topic here");
     }
     BatchBuilder builder(now_.wall);
     for (auto [acl, end] = acls_.equal_range(topic.name); acl != end; ++acl) {
@@ -193,8 +188,7 @@ absl::Status CheckNotFollowed(const MetadataImage& image, const v1::AlterConfigs
   const auto followed = std::ranges::find_if(changed, IsFollowedSetting);
   const absl::Status linked = image.links().CheckNotLinked(topic->id, topic->name);
   if (followed == changed.end() || linked.ok()) return absl::OkStatus();
-  return MakeError(v1::POLICY_VIOLATION,
-                   absl::StrCat("cannot change ", *followed, ": ", linked.message()));
+  return MakeError(v1::POLICY_VIOLATION, "cannot change ", *followed, ": ", linked.message());
 }
 
 absl::Status CheckNotFollowed(const MetadataImage& image,

@@ -11,8 +11,8 @@
 
 namespace conclave::controller {
 
-// Creates, takes over or changes the topics of the request, so that they equal those of the source.
-// Each topic gets its own result.
+// Creates or updates mirror topics to match the source cluster, or converts existing topics into
+// mirrors. Each topic gets its own result.
 Change<v1::UpdateLinkResponse> FollowTopics(const MetadataImage& image,
                                             const ReplicaReports& reports,
                                             const v1::LinkRecord& link,

@@ -6,7 +6,6 @@
 #include <utility>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/config/ip_address.h"
@@ -42,8 +41,8 @@ absl::StatusOr<Change<v1::CreateAclsResponse>> CreateAcls(const AclSet& acls,
                                                           const v1::CreateAclsRequest& request,
                                                           Now now) {
   if (request.acls_size() > kMaxCreatedAcls) {
-    return MakeError(v1::INVALID_REQUEST,
-                     absl::StrCat("one request can create at most ", kMaxCreatedAcls, " ACLs"));
+    return MakeError(v1::INVALID_REQUEST, "one request can create at most ", kMaxCreatedAcls,
+                     " ACLs");
   }
   Change<v1::CreateAclsResponse> change;
   AclSet added;
@@ -54,9 +53,8 @@ absl::StatusOr<Change<v1::CreateAclsResponse>> CreateAcls(const AclSet& acls,
     if (valid.ok() && !acls.Contains(acl)) added.Add(acl);
   }
   if (acls.size() + added.size() > kMaxAcls) {
-    return MakeError(v1::POLICY_VIOLATION,
-                     absl::StrCat("a cluster can have at most ", kMaxAcls,
-                                  " ACLs, so none was added. Replace some by prefixes"));
+    return MakeError(v1::POLICY_VIOLATION, "a cluster can have at most ", kMaxAcls,
+                     " ACLs, so none was added. Replace some by prefixes");
   }
   change.batches = AclBatches(added.ToList(), /*removed=*/false, now);
   return change;
@@ -66,8 +64,8 @@ absl::StatusOr<Change<v1::DeleteAclsResponse>> DeleteAcls(const AclSet& acls,
                                                           const v1::DeleteAclsRequest& request,
                                                           Now now) {
   if (request.filters_size() > kMaxAclFilters) {
-    return MakeError(v1::INVALID_REQUEST,
-                     absl::StrCat("one request can have at most ", kMaxAclFilters, " filters"));
+    return MakeError(v1::INVALID_REQUEST, "one request can have at most ", kMaxAclFilters,
+                     " filters");
   }
   Change<v1::DeleteAclsResponse> change;
   for (int i = 0; i < request.filters_size(); ++i) change.response.add_results();

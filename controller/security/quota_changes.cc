@@ -4,7 +4,6 @@
 #include <string>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/data/config/ip_address.h"
 #include "common/data/metadata/certificate_subject.h"
@@ -38,8 +37,8 @@ absl::StatusOr<Change<v1::AlterQuotasResponse>> AlterQuotas(const QuotaSet& quot
                                                             const v1::AlterQuotasRequest& request,
                                                             Now now) {
   if (request.changes_size() > kMaxQuotaChanges) {
-    return MakeError(v1::INVALID_REQUEST,
-                     absl::StrCat("one request can change at most ", kMaxQuotaChanges, " quotas"));
+    return MakeError(v1::INVALID_REQUEST, "one request can change at most ", kMaxQuotaChanges,
+                     " quotas");
   }
   Change<v1::AlterQuotasResponse> change;
   BatchBuilder builder(now.wall);
@@ -55,9 +54,8 @@ absl::StatusOr<Change<v1::AlterQuotasResponse>> AlterQuotas(const QuotaSet& quot
       valid = MakeError(v1::INVALID_REQUEST,
                         "an earlier change of the request is for the same clients");
     } else if (is_new && quotas.size() >= kMaxQuotas) {
-      valid = MakeError(v1::POLICY_VIOLATION,
-                        absl::StrCat("the cluster has ", kMaxQuotas,
-                                     " quotas, which is the maximum; use defaults"));
+      valid = MakeError(v1::POLICY_VIOLATION, "the cluster has ", kMaxQuotas,
+                        " quotas, which is the maximum; use defaults");
     }
     *change.response.add_errors() = ErrorFromStatus(valid);
     if (valid.ok() && !request.validate_only()) builder.Add(std::move(record));

@@ -8,7 +8,7 @@
 
 namespace conclave::controller {
 
-// A cluster has at most 100,000 quotas.
+// Sets or removes client quotas. A cluster has at most 100,000 quotas.
 absl::StatusOr<Change<v1::AlterQuotasResponse>> AlterQuotas(const QuotaSet& quotas,
                                                             const v1::AlterQuotasRequest& request,
                                                             Now now);

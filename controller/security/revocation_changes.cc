@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "controller/core/base/batch_builder.h"
@@ -30,9 +29,8 @@ absl::StatusOr<Change<v1::RevokeCertificateResponse>> RevokeCertificate(
   RETURN_IF_ERROR(CheckRevokedCertificate(certificate));
   const bool is_revoked = revocations.Contains(certificate.id());
   if (request.undo() && !is_revoked) {
-    return MakeError(v1::RESOURCE_NOT_FOUND,
-                     absl::StrCat("the certificate ", certificate.id(),
-                                  " is not revoked; see 'conclave cert revoked'"));
+    return MakeError(v1::RESOURCE_NOT_FOUND, "the certificate ", certificate.id(),
+                     " is not revoked; see 'conclave cert revoked'");
   }
   BatchBuilder builder(now.wall);
   size_t kept = revocations.size();
@@ -43,10 +41,9 @@ absl::StatusOr<Change<v1::RevokeCertificateResponse>> RevokeCertificate(
     --kept;
   }
   if (!is_revoked && kept >= kMaxRevocations) {
-    return MakeError(v1::POLICY_VIOLATION,
-                     absl::StrCat("the cluster has ", kMaxRevocations,
-                                  " revoked certificates, which is the maximum. Replace their "
-                                  "authority, and remove them with 'conclave cert revoke --undo'"));
+    return MakeError(v1::POLICY_VIOLATION, "the cluster has ", kMaxRevocations,
+                     " revoked certificates, which is the maximum. Replace their "
+                     "authority, and remove them with 'conclave cert revoke --undo'");
   }
   builder.Add(RevocationRecordOf(certificate, request.undo()));
   return Change<v1::RevokeCertificateResponse>{builder.Take(), {}};

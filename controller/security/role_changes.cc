@@ -5,7 +5,6 @@
 #include <string>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/metadata/acl.h"
@@ -23,14 +22,12 @@ absl::Status ApplyRoleChange(const v1::RoleChange& change, v1::User& user) {
   if (!change.remove()) {
     roles.insert(change.role());
   } else if (roles.erase(change.role()) == 0) {
-    return MakeError(v1::RESOURCE_NOT_FOUND,
-                     absl::StrCat("user ", user.name(), " does not have the role ", change.role(),
-                                  "; see 'conclave user list'"));
+    return MakeError(v1::RESOURCE_NOT_FOUND, "user ", user.name(), " does not have the role ",
+                     change.role(), "; see 'conclave user list'");
   }
   if (roles.size() > kMaxRolesOfUser) {
-    return MakeError(v1::POLICY_VIOLATION,
-                     absl::StrCat("user ", user.name(), " can have at most ", kMaxRolesOfUser,
-                                  " roles; remove one first"));
+    return MakeError(v1::POLICY_VIOLATION, "user ", user.name(), " can have at most ",
+                     kMaxRolesOfUser, " roles; remove one first");
   }
   user.mutable_roles()->Assign(roles.begin(), roles.end());
   return absl::OkStatus();
@@ -42,8 +39,8 @@ absl::StatusOr<Change<v1::AlterRolesResponse>> AlterRoles(const UserSet& users,
                                                           const v1::AlterRolesRequest& request,
                                                           Now now) {
   if (request.changes_size() > kMaxRoleChanges) {
-    return MakeError(v1::INVALID_REQUEST,
-                     absl::StrCat("one request can change at most ", kMaxRoleChanges, " roles"));
+    return MakeError(v1::INVALID_REQUEST, "one request can change at most ", kMaxRoleChanges,
+                     " roles");
   }
   std::map<std::string, v1::User> changed;
   for (const v1::RoleChange& change : request.changes()) {
@@ -51,10 +48,8 @@ absl::StatusOr<Change<v1::AlterRolesResponse>> AlterRoles(const UserSet& users,
     const v1::User* user = users.Find(change.user());
     if (user == nullptr) {
       return MakeError(
-          v1::RESOURCE_NOT_FOUND,
-          absl::StrCat(
-              "user ", change.user(),
-              " has no password, so it cannot have roles; 'conclave user add' creates the user"));
+          v1::RESOURCE_NOT_FOUND, "user ", change.user(),
+          " has no password, so it cannot have roles; 'conclave user add' creates the user");
     }
     RETURN_IF_ERROR(
         ApplyRoleChange(change, changed.try_emplace(user->name(), *user).first->second));

@@ -5,7 +5,6 @@
 #include <string>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/metadata/acl.h"
@@ -23,8 +22,7 @@ absl::Status CheckNewPassword(const v1::NewPassword& password) {
       CheckScramParameters(password.mechanism(), password.iterations(), password.salt()));
   const size_t bytes = password.mechanism() == v1::SCRAM_MECHANISM_SHA_256 ? 32 : 64;
   if (password.salted_password().size() == bytes) return absl::OkStatus();
-  return MakeError(v1::UNACCEPTABLE_CREDENTIAL,
-                   absl::StrCat("the salted password must have ", bytes, " bytes"));
+  return MakeError(v1::UNACCEPTABLE_CREDENTIAL, "the salted password must have ", bytes, " bytes");
 }
 
 absl::Status CheckUserChange(const v1::UserChange& change) {
@@ -41,8 +39,8 @@ absl::Status CheckUserChange(const v1::UserChange& change) {
     mechanisms.insert(password.mechanism());
   }
   if (std::ssize(mechanisms) == change.remove_size() + change.set_size()) return absl::OkStatus();
-  return MakeError(v1::DUPLICATE_RESOURCE,
-                   absl::StrCat("the request changes a password of user ", name, " twice"));
+  return MakeError(v1::DUPLICATE_RESOURCE, "the request changes a password of user ", name,
+                   " twice");
 }
 
 // Returns false if the user has no password for the mechanism.
@@ -60,20 +58,19 @@ absl::StatusOr<v1::User> ChangedUser(const UserSet& users, const v1::UserChange&
   RETURN_IF_ERROR(CheckUserChange(change));
   const v1::User* before = users.Find(change.name());
   if (before == nullptr && (change.remove_all() || !change.remove().empty())) {
-    return MakeError(
-        v1::RESOURCE_NOT_FOUND,
-        absl::StrCat("user ", change.name(), " does not exist; see 'conclave user list'"));
+    return MakeError(v1::RESOURCE_NOT_FOUND, "user ", change.name(),
+                     " does not exist; see 'conclave user list'");
   }
   if (before == nullptr && users.users().size() >= kMaxUsers) {
-    return MakeError(v1::POLICY_VIOLATION,
-                     absl::StrCat("the cluster has ", kMaxUsers, " users, which is the maximum"));
+    return MakeError(v1::POLICY_VIOLATION, "the cluster has ", kMaxUsers,
+                     " users, which is the maximum");
   }
   v1::User user = before == nullptr ? v1::User() : *before;
   user.set_name(change.name());
   for (const int mechanism : change.remove()) {
     if (RemoveCredential(user, mechanism)) continue;
-    return MakeError(v1::RESOURCE_NOT_FOUND,
-                     absl::StrCat("user ", change.name(), " has no password for this mechanism"));
+    return MakeError(v1::RESOURCE_NOT_FOUND, "user ", change.name(),
+                     " has no password for this mechanism");
   }
   if (change.remove_all()) user.clear_credentials();
   for (const v1::NewPassword& password : change.set()) {
@@ -97,11 +94,9 @@ absl::Status CheckKeepsDenials(const v1::User& user, const std::set<std::string>
   for (const std::string& role : user.roles()) {
     if (!user.credentials().empty() || !denied_roles.contains(role)) continue;
     return MakeError(
-        v1::POLICY_VIOLATION,
-        absl::StrCat(
-            "the role ", role, " denies something to user ", user.name(),
-            ". Without that role, a certificate or a token with this name would gain permissions. "
-            "Deny the user itself if necessary, and run 'conclave user remove-role' first"));
+        v1::POLICY_VIOLATION, "the role ", role, " denies something to user ", user.name(),
+        ". Without that role, a certificate or a token with this name would gain permissions. "
+        "Deny the user itself if necessary, and run 'conclave user remove-role' first");
   }
   return absl::OkStatus();
 }
@@ -113,8 +108,8 @@ absl::StatusOr<Change<v1::AlterUsersResponse>> AlterUsers(const UserSet& users, 
                                                           const MakeCredential& make_credential,
                                                           Now now) {
   if (request.changes_size() > kMaxUserChanges) {
-    return MakeError(v1::INVALID_REQUEST,
-                     absl::StrCat("one request can change at most ", kMaxUserChanges, " users"));
+    return MakeError(v1::INVALID_REQUEST, "one request can change at most ", kMaxUserChanges,
+                     " users");
   }
   std::map<std::string, int> mentions;
   for (const v1::UserChange& asked : request.changes()) ++mentions[asked.name()];

@@ -11,10 +11,10 @@
 
 namespace conclave::controller {
 
-// Derives what the metadata stores of a password that has passed the checks.
+// Derives the stored credential from a validated password.
 using MakeCredential = std::function<v1::ScramCredential(const v1::NewPassword&)>;
 
-// Applies each change completely or not at all. A cluster has at most 100,000 users.
+// Creates, changes or deletes users. Each change is atomic. A cluster has at most 100,000 users.
 absl::StatusOr<Change<v1::AlterUsersResponse>> AlterUsers(const UserSet& users, const AclSet& acls,
                                                           const v1::AlterUsersRequest& request,
                                                           const MakeCredential& make_credential,

@@ -46,15 +46,15 @@ class Balancer {
   // NOT_CONTROLLER.
   void Begin();
   void End();
-  // Call this after each append.
+  // Updates the balancer's view of the brokers. Call this after each append to the metadata log.
   void OnMetadata();
   void SetConfig(const BalanceConfig& config);
 
   // The following functions need an active controller.
 
-  // Reports the result of a round that starts after this call.
+  // Calls `done` with the balancer's status after the next planning round that starts.
   void Describe(Done<v1::GetBalanceResponse> done);
-  // Calls CheckDecommission() with new sizes.
+  // Asks the brokers for their current log and disk sizes, and then calls CheckDecommission().
   void Check(const Decommission& goal, Done<Decommission> done);
   // Starts a round soon, because an operator has changed the goals.
   void Wake();
@@ -67,19 +67,19 @@ class Balancer {
   MonotonicTime Now() const { return environment_.executor.clock().Now(); }
   void Schedule(Duration delay);
   void StartRound();
-  // Runs on the planning executor.
+  // Computes the moves of one balancer round. Runs on the planning executor.
   static void Plan(Round& round);
-  // Prepares the leaders that the round replaces, drops the moves of those that are not ready, and
-  // then finishes the round.
+  // Asks the partition leaders that this round replaces to prepare a handover. Drops the moves
+  // whose leaders are not ready, and then finishes the round.
   void PrepareLeaders(const std::shared_ptr<Round>& round);
   void FinishRound(Round& round);
   void Apply(Round& round);
 
   BalanceConfig config_;
   const Environment environment_;
-  // Set while the controller is active.
+  // Tracks the downtime of brokers. Set only while the controller is active.
   std::optional<BrokerWatch> watch_;
-  // Only the planning executor uses the tracker.
+  // The sizes and traffic of logs and disks. Only the planning executor accesses this member.
   std::shared_ptr<LoadTracker> loads_;
   std::shared_ptr<Round> running_;
   bool is_woken_ = false;

@@ -12,9 +12,9 @@
 
 namespace conclave::controller {
 
-// Lets the voters and the brokers call each other. Returns a warning for each node that
-// fails twice to reach another one. Ignores the nodes that nobody reaches, because
-// they have their own findings. With more than kMaxProbedNodes nodes, only the voters are called.
+// Tests the connections among the voters and the brokers. Returns a warning for each node that
+// fails twice to reach another one. Ignores the nodes that nobody reaches, because other health
+// checks report those nodes. With more than kMaxProbedNodes nodes, only the voters are called.
 //
 // Call this on `executor`. It takes less than five seconds. `transport` and `executor` must stay
 // valid until then.

@@ -94,7 +94,7 @@ void AddBrokers(const MetadataImage& image, MetricSamples& samples) {
 
 void AddPartitions(const MetadataImage& image, MetricSamples& samples) {
   std::map<v1::HealthProblem, double> problems;
-  for (const auto& [id, topic] : image.topics()) {
+  for (const auto& [id, topic] : image.topics_including_deleted()) {
     if (topic->deletion) continue;
     for (const Partition& partition : topic->partitions) ++problems[ProblemOf(*topic, partition)];
   }

@@ -40,10 +40,10 @@ void AddBalanceMetrics(const MetadataImage& image, const v1::GetBalanceResponse&
 void AddLogMetrics(uint64_t entries, LogIndex snapshot_index, uint64_t snapshot_failures,
                    MetricSamples& samples);
 
-// Adds how often this controller has fenced a broker that no node heard from.
+// Adds the metric that counts the brokers fenced because no node heard from them.
 void AddSilentFencings(uint64_t count, MetricSamples& samples);
 
-// Adds the result of DiskMonitor::IsFull().
+// Adds the metric that shows whether the controller's disk is full.
 void AddFullDisk(bool is_full, MetricSamples& samples);
 
 // The definitions of these metrics, for docs/metrics.md.

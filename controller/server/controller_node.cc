@@ -62,8 +62,8 @@ void LogVoters(const raft::Entry& entry) {
 void LogPurges(const MetadataImage& image, const v1::MetadataBatch& batch) {
   for (const v1::MetadataRecord& record : batch.records()) {
     if (record.remove_topic().reason().empty()) continue;
-    const Topic* topic =
-        image.FindTopic(TopicId::FromBytes(record.remove_topic().topic_id()).value_or(TopicId()));
+    const Topic* topic = image.FindTopicIncludingDeleted(
+        TopicId::FromBytes(record.remove_topic().topic_id()).value_or(TopicId()));
     if (topic == nullptr) continue;
     LOG(INFO) << "the cluster has purged the deleted topic "
               << (topic->deletion ? topic->deletion->name : topic->name) << " with the id "
@@ -205,10 +205,9 @@ void ControllerNode::OnCommitted(const std::vector<raft::Entry>& entries) {
     absl::Status applied = CheckLevel(batch, core_.committed().feature_level());
     if (applied.ok()) applied = core_.Committed(position, batch);
     if (!applied.ok()) {
-      return Fail(MakeError(
-          ErrorCodeOf(applied),
-          absl::StrCat("entry ", entry.index.value(), " of the metadata log cannot be applied: ",
-                       std::string(applied.message()))));
+      return Fail(
+          MakeError(ErrorCodeOf(applied), "entry ", entry.index.value(),
+                    " of the metadata log cannot be applied: ", std::string(applied.message())));
     }
     if (!FollowLevel()) return;
     batches.push_back(*std::move(committed));
@@ -225,13 +224,11 @@ void ControllerNode::OnSnapshot(const raft::Snapshot& snapshot) {
   auto image = MetadataImage::FromSnapshot(*snapshot.data);
   if (!image.ok()) return Fail(image.status());
   if (!image->cluster_id().IsNone() && image->cluster_id() != identity_.cluster_id) {
-    return Fail(
-        MakeError(v1::INCONSISTENT_CLUSTER_ID,
-                  absl::StrCat("the newest snapshot in ", snapshots_.path(),
-                               " belongs to the other cluster ", image->cluster_id().ToString())));
+    return Fail(MakeError(v1::INCONSISTENT_CLUSTER_ID, "the newest snapshot in ", snapshots_.path(),
+                          " belongs to the other cluster ", image->cluster_id().ToString()));
   }
   LOG(INFO) << "Loaded the snapshot of index " << snapshot.index() << " with "
-            << image->topics().size() << " topics";
+            << image->topics_including_deleted().size() << " topics";
   core_.Restore(*std::move(image));
   if (!FollowLevel()) return;
   raft_->SetQuorumId(core_.committed().history().quorum);
@@ -309,10 +306,8 @@ void ControllerNode::OnWatchTimer() {
         << "This controller finds no active controller. The stored addresses of the voters are ["
         << absl::StrJoin(VoterAddresses(*raft_), ", ")
         << "]. Start a majority of them. If their addresses have changed, set controller.bootstrap";
-    watches_.CloseAll(
-        MakeError(v1::METADATA_BEHIND,
-                  absl::StrCat("controller ", config_.node_id.value(),
-                               " does not know a leader, so its metadata may be outdated")));
+    watches_.CloseAll(MakeError(v1::METADATA_BEHIND, "controller ", config_.node_id.value(),
+                                " does not know a leader, so its metadata may be outdated"));
   } else {
     watches_.Tick(now);
   }

@@ -53,7 +53,7 @@ class ControllerNode : private raft::RaftListener {
     Random random;
     // Called once, on the executor, if the process must end (see RaftListener::OnFatal).
     std::function<void(const absl::Status&)> on_fatal;
-    // Checks all requests. It must not be nullptr.
+    // Authenticates and authorizes all requests. It must not be nullptr.
     std::shared_ptr<security::NodeGate> gate;
     // Describes the certificates and files of the process, for health checks. May be empty.
     std::function<void(v1::NodeSecurity&)> describe_security = nullptr;
@@ -71,7 +71,7 @@ class ControllerNode : private raft::RaftListener {
 
   const std::shared_ptr<security::NodeGate>& gate() const { return gate_; }
   // Adds the controller's services to `table`. Before Start(), the controller answers requests as
-  // if it did not know a leader. `table` must have gate().
+  // if it did not know a leader. `table` must use gate() for its access checks.
   void AddMethods(MethodTable& table);
 
   // Starts the node. `endpoint` is the address at which other nodes reach it. Must be called on the
@@ -114,13 +114,15 @@ class ControllerNode : private raft::RaftListener {
   bool FollowLevel();
   // Applies the committed settings of the cluster.
   void FollowSettings();
-  // Passes the users, ACLs and revocations to the gate. `applied` is the last applied index.
+  // Passes the users, ACLs and revocations to `gate_`, which authenticates and authorizes requests.
+  // `applied` is the last applied index.
   void FollowSecurity(LogIndex applied);
   void OnWatchTimer();
   void Fail(const absl::Status& why);
 
-  // The configuration of the file, and the settings of the cluster that replace parts of it.
+  // The configuration from the controller's file.
   const ControllerConfig config_;
+  // The cluster-wide settings, which override parts of `config_`.
   ConfigMap applied_settings_;
   const Identity identity_;
   Environment environment_;
@@ -137,7 +139,8 @@ class ControllerNode : private raft::RaftListener {
   std::unique_ptr<LeaderRole> leader_;
   // The time since which no leader has been known; empty while there is one.
   std::optional<MonotonicTime> leaderless_since_;
-  // The last index of the log at the start. It is 0 after the controller has applied those entries.
+  // The last index of the Raft log at startup, where the replay ends. Reset to 0 when the replay is
+  // complete.
   LogIndex replay_end_;
   bool failed_ = false;
 };

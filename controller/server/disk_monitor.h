@@ -14,7 +14,7 @@
 
 namespace conclave::controller {
 
-// Watches the disk of a controller. A controller ends when it cannot write its log, so operators
+// Watches the disk of a controller. A controller exits when it cannot write its log, so operators
 // must learn of a full disk before that. If the disk hangs, the controller still answers
 // heartbeats, so the other controllers do not notice it.
 //

@@ -5,7 +5,6 @@
 #include <memory>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/network/rpc/call_nodes.h"
 #include "common/network/rpc/client.h"
@@ -95,11 +94,10 @@ absl::Status Handovers::CheckForOperator(const MetadataImage& image, const Batch
   for (const PartitionId& id : Unready(image, batches)) {
     const BrokerId leader = image.FindPartition(id)->leader;
     if (silent_.contains(leader)) continue;
-    return MakeError(v1::NOT_READY,
-                     absl::StrCat("broker ", leader.value(), " cannot hand over ",
-                                  image.FindTopic(id.topic)->name, "-", id.index.value(),
-                                  " yet, because its followers may lack acknowledged records. "
-                                  "Nothing was changed; try again"));
+    return MakeError(v1::NOT_READY, "broker ", leader.value(), " cannot hand over ",
+                     image.FindTopicIncludingDeleted(id.topic)->name, "-", id.index.value(),
+                     " yet, because its followers may lack acknowledged records. "
+                     "Nothing was changed; try again");
   }
   return absl::OkStatus();
 }

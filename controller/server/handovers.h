@@ -13,22 +13,26 @@
 
 namespace conclave::controller {
 
-// The answers of the leaders that a planned change would replace
-// (docs/decisions/0062-planned-handovers.md). The metadata may change while the controller waits
-// for them, so it must compute the change again afterwards. Not thread-safe.
+// Tracks which partition leaders are ready for a planned leader change. A leader is ready when all
+// records that it has acknowledged are committed (docs/decisions/0062-planned-handovers.md). The
+// metadata may change while the controller waits for the leaders, so it must compute the change
+// again afterwards. Not thread-safe.
 class Handovers {
  public:
-  // Asks each leader that `batches` would replace to prepare. Calls `done` at once if there is
-  // none, and otherwise on `executor` within two seconds. `transport` must stay valid until then.
+  // Asks each leader that `batches` would replace to prepare for the handover. Calls `done` at once
+  // if no leader changes, and otherwise on `executor` within two seconds. `transport` must stay
+  // valid until then.
   static void Prepare(const MetadataImage& image, const Batches& batches, Transport& transport,
                       Executor& executor, std::function<void(const Handovers&)> done);
   // Returns the partitions that `batches` would take from one leader and give to another.
   static std::set<PartitionId> Find(const MetadataImage& image, const Batches& batches);
 
-  // Returns those of Find() whose leaders are not ready. An automatic change leaves them out.
+  // Returns the partitions whose leader `batches` would replace, but is not ready for the handover.
+  // Automatic leader changes skip these partitions.
   std::set<PartitionId> Unready(const MetadataImage& image, const Batches& batches) const;
-  // Returns NOT_READY if an operator's change must wait. It does not wait for a leader that has not
-  // answered, because the operator may want to replace a broken one.
+  // Returns NOT_READY if an operator's request would replace a leader that is not ready for the
+  // handover. Ignores leaders that have not answered, so that an operator can replace a broken
+  // leader.
   absl::Status CheckForOperator(const MetadataImage& image, const Batches& batches) const;
 
  private:

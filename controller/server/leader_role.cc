@@ -24,10 +24,9 @@ constexpr Duration kReferralTimeout = Duration::Seconds(1);
 
 // The ACLs of a controller that is not active may be old, so it sends this instead of a denial.
 absl::Status NotActive(NodeId node) {
-  return MakeError(v1::NOT_CONTROLLER,
-                   absl::StrCat("controller ", node.value(),
-                                " is not active, and its users and ACLs do not allow the request; "
-                                "ask the active controller"));
+  return MakeError(v1::NOT_CONTROLLER, "controller ", node.value(),
+                   " is not active, and its users and ACLs do not allow the request; "
+                   "ask the active controller");
 }
 
 size_t UncommittedBytes(const raft::RaftCore& raft) {
@@ -224,9 +223,8 @@ absl::Status LeaderRole::CheckCluster(const std::string& bytes) const {
 
 absl::Status LeaderRole::CheckCapacity() const {
   if (pending_.size() < kMaxPendingRequests) return absl::OkStatus();
-  return MakeError(v1::OVERLOADED,
-                   absl::StrCat("controller ", node_id_.value(), " has ", kMaxPendingRequests,
-                                " changes waiting to be committed; retry in a moment"));
+  return MakeError(v1::OVERLOADED, "controller ", node_id_.value(), " has ", kMaxPendingRequests,
+                   " changes waiting to be committed; retry in a moment");
 }
 
 absl::Status LeaderRole::NotController() const {
@@ -281,11 +279,9 @@ absl::Status LeaderRole::WithLeader(const absl::Status& status) const {
   if (ErrorCodeOf(status) != v1::NOT_CONTROLLER) return status;
   const auto leader = raft_.core().leader();
   if (!leader || leader == raft_.core().self()) {
-    return MakeError(
-        v1::NOT_CONTROLLER,
-        absl::StrCat("controller ", node_id_.value(),
+    return MakeError(v1::NOT_CONTROLLER, "controller ", node_id_.value(),
                      " is not active and does not know the active one. An election may be "
-                     "running; see 'conclave quorum status'"));
+                     "running; see 'conclave quorum status'");
   }
   v1::NodeHint hint;
   hint.set_node_id(leader->node.value());

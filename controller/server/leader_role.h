@@ -70,8 +70,8 @@ class LeaderRole {
   // an error or has no batches, the answer waits until all earlier entries are committed and a
   // majority has confirmed that this controller is still the leader.
   void Answer(AnyChange change, AnyResponder respond);
-  // Like Answer(), but first prepares the leaders that the change replaces. It may call `plan`
-  // twice.
+  // Commits a change that may replace partition leaders, and answers the request. First asks those
+  // leaders to prepare the handover. `plan` computes the change, and may be called twice.
   void AnswerAfterHandovers(std::function<AnyChange()> plan, AnyResponder respond);
   // Calls `release` with OK once this controller may answer a read; see PendingReads.
   void ReleaseOnceConfirmed(PendingReplies::Release release);
@@ -79,7 +79,8 @@ class LeaderRole {
   // Notes that a broker asks this controller for a registration or a session. A controller that
   // is not active reports that to the active one.
   void OnBrokerContact(BrokerId broker);
-  // Hands over to `voter` if the broker keeps reaching that voter, but not this controller.
+  // Transfers the Raft leadership to `voter` if the broker keeps reaching that voter, but not this
+  // controller.
   void OnReferral(NodeId voter, BrokerId broker);
 
   // Checks the cluster id in a request. Returns INCONSISTENT_CLUSTER_ID if the caller expects

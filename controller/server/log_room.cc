@@ -1,6 +1,5 @@
 #include "controller/server/log_room.h"
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "raft/core/config.h"
 
@@ -17,10 +16,8 @@ absl::Status CheckRoomInLog(size_t uncommitted_bytes, const Batches& batches) {
   }
   if (bytes == 0) return absl::OkStatus();
   if (is_too_large || bytes > limits.max_uncommitted_bytes / 2) {
-    return MakeError(
-        v1::INVALID_REQUEST,
-        absl::StrCat("the change has ", bytes,
-                     " bytes of metadata, which is too much; split it into several requests"));
+    return MakeError(v1::INVALID_REQUEST, "the change has ", bytes,
+                     " bytes of metadata, which is too much; split it into several requests");
   }
   if (uncommitted_bytes + bytes <= limits.max_uncommitted_bytes / 2) return absl::OkStatus();
   return MakeError(v1::OVERLOADED,

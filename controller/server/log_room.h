@@ -8,9 +8,10 @@
 
 namespace conclave::controller {
 
-// Checks that Raft will take the batches of a request, because a refusal would end the leadership.
-// Half of the room for uncommitted entries stays free for the controller's own changes. Returns
-// INVALID_REQUEST if the batches can never fit, and OVERLOADED if they do not fit now.
+// Checks that Raft has room for the batches of a request. A failed append would make the active
+// controller step down. Half of the room for uncommitted entries stays free for the controller's
+// own changes. Returns INVALID_REQUEST if the batches can never fit, and OVERLOADED if they do not
+// fit now.
 absl::Status CheckRoomInLog(size_t uncommitted_bytes, const Batches& batches);
 
 }  // namespace conclave::controller

@@ -5,7 +5,6 @@
 #include <utility>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 
 namespace conclave::controller {
@@ -34,10 +33,8 @@ absl::StatusOr<v1::CommittedBatch> ParseBatch(const raft::Entry& entry) {
       committed.mutable_batch()->ParseFromString(*entry.data))
     return committed;
   return MakeError(
-      v1::CORRUPT_MESSAGE,
-      absl::StrCat(
-          "entry ", entry.index.value(),
-          " of the metadata log cannot be parsed; it may have been written by another version"));
+      v1::CORRUPT_MESSAGE, "entry ", entry.index.value(),
+      " of the metadata log cannot be parsed; it may have been written by another version");
 }
 
 std::optional<std::vector<v1::CommittedBatch>> BatchesSince(const raft::RaftLog& log,

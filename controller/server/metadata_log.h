@@ -23,10 +23,10 @@ std::optional<std::vector<v1::CommittedBatch>> BatchesSince(const raft::RaftLog&
                                                             MetadataPosition position,
                                                             LogIndex through);
 
-// Returns the users, ACLs and revocations for a controller that has applied its log only through
-// the index `applied`, with the result `security`. The later entries may have been committed before
-// a restart. Their revocations therefore count. If they change a user or an ACL, the result has no
-// users and no ACLs, so that only administrators with a certificate or a token get in.
+// Returns the users, ACLs and revocations to enforce while a restarted controller replays its log.
+// `security` is the state at the index `applied`. Later entries may already be committed, so the
+// result includes their revocations. If a later entry changes a user or an ACL, the result has no
+// users and no ACLs. Only administrators with a certificate or a token then have access.
 SecurityMetadata SecurityBeforeReplay(SecurityMetadata security, const raft::RaftLog& log,
                                       LogIndex applied);
 

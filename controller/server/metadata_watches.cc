@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 
 namespace conclave::controller {
@@ -62,20 +61,17 @@ class MetadataWatches::Watch : public MessageHandler<v1::WatchMetadataRequest> {
     if (request.cluster_id() != owner_.cluster_id_.ToBytes()) {
       return MakeError(
           v1::INCONSISTENT_CLUSTER_ID,
-          absl::StrCat(
-              "the watcher belongs to another cluster; this controller belongs to cluster ",
-              owner_.cluster_id_.ToString()));
+          "the watcher belongs to another cluster; this controller belongs to cluster ",
+          owner_.cluster_id_.ToString());
     }
     const MetadataImage& image = owner_.source_.image();
     const MetadataPosition from{LogIndex(request.position().index()),
                                 Term(request.position().term())};
     v1::WatchMetadataResponse first = owner_.NewResponse();
     if (from.index > image.position().index) {
-      return MakeError(
-          v1::METADATA_BEHIND,
-          absl::StrCat("this controller has metadata up to index ", image.position().index.value(),
-                       ", but the watcher already has index ", from.index.value(),
-                       "; connect to another controller"));
+      return MakeError(v1::METADATA_BEHIND, "this controller has metadata up to index ",
+                       image.position().index.value(), ", but the watcher already has index ",
+                       from.index.value(), "; connect to another controller");
     }
     if (!owner_.source_.continues(request.history())) {
       return MakeError(v1::METADATA_BEHIND,

@@ -32,7 +32,8 @@ class MetadataWatches {
     // position or there are too many batches after it.
     std::function<std::optional<std::vector<v1::CommittedBatch>>(MetadataPosition)> since;
     std::function<LogIndex()> commit_index;
-    // Returns true if the image contains this state.
+    // Returns true if the controller's metadata history includes the state that the HistoryMark
+    // identifies.
     std::function<bool(const v1::HistoryMark&)> continues;
     // Returns the addresses of the voters.
     std::function<std::vector<std::string>()> controllers;

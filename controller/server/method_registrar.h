@@ -21,11 +21,11 @@ class MethodRegistrar {
  public:
   // Says which callers a method accepts. Each value includes the checks of the one before it.
   enum class Callers {
-    // The caller must not expect another cluster at this address.
+    // Refuses a request that carries the id of another cluster.
     kSameCluster,
-    // The controller refuses a broker that reports that a recovery has replaced this quorum. Its
-    // history of the metadata
-    // may differ otherwise, so that operators can still examine the quorum through it.
+    // Refuses a broker that knows of a recovery that has replaced this quorum. A broker whose
+    // metadata has diverged for another reason is accepted, so that operators can inspect the
+    // quorum through it.
     kSameQuorum,
     // This controller must be active, and its log must contain the metadata that a calling broker
     // has applied.

@@ -22,17 +22,19 @@ inline constexpr Duration kSurveyTimeout = Duration::Seconds(2);
 void AskBrokers(const MetadataImage& image, Transport& transport, Executor& executor,
                 std::function<void(BrokerAnswers)> done, v1::DescribeBrokerRequest request = {});
 
-// Like AskBrokers(), for the brokers that are fenced.
+// Sends DescribeBroker to all fenced brokers, and calls `done` with each broker's response or
+// error.
 void AskFencedBrokers(const MetadataImage& image, Transport& transport, Executor& executor,
                       std::function<void(BrokerAnswers)> done);
 
-// Like AskBrokers(), for the voters of `quorum` and for the controllers that the `brokers` have in
-// their configuration. These may include controllers of another quorum.
+// Sends DescribeController to the voters of `quorum` and to the controllers in the brokers'
+// configurations, which may belong to another quorum. Calls `done` with each response or error.
 void AskControllers(const v1::DescribeQuorumResponse& quorum, const BrokerAnswers& brokers,
                     Transport& transport, Executor& executor,
                     std::function<void(ControllerAnswers)> done, bool with_settings = false);
 
-// Calls AskBrokers(), and then AskControllers().
+// Asks all active brokers and then all controllers to describe themselves, and calls `done` with
+// the responses.
 void AskAllNodes(const MetadataImage& image, const v1::DescribeQuorumResponse& quorum,
                  Transport& transport, Executor& executor,
                  std::function<void(const BrokerAnswers&, const ControllerAnswers&)> done,

@@ -27,14 +27,15 @@ Screened<v1::DeleteTopicsResponse> ScreenTopics(const MetadataImage& image,
                                                 Permissions& permissions,
                                                 v1::DeleteTopicsRequest& request);
 
-// Removes from the descriptions what the client may not see. A topic that the request names gets
-// an error, and any other is left out.
+// Removes from the descriptions what the client may not see. An unauthorized topic gets an error if
+// the request names it, and is otherwise left out.
 void HideTopics(Permissions& permissions, const v1::DescribeTopicsRequest& request,
                 v1::DescribeTopicsResponse& response);
 void HideTopics(Permissions& permissions, const v1::ListDeletedTopicsRequest& request,
                 v1::ListDeletedTopicsResponse& response);
 
-// Shortens the list of deletions to the first 1000 topics that the client may describe.
+// Filters the response's list of topics that can lose records. Keeps only the first 1000 topics
+// that the client may describe.
 void HideNamedTopics(Permissions& permissions, v1::AlterConfigsResponse& response);
 
 }  // namespace conclave::controller

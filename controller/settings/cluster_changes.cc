@@ -63,7 +63,7 @@ absl::Status PlanForDefaults(const MetadataImage& image, const ConfigMap& defaul
   // settings.
   std::map<ConfigMap, std::string> effects;
   std::map<std::string, std::string> deletions;
-  for (const auto& [id, topic] : image.topics()) {
+  for (const auto& [id, topic] : image.topics_including_deleted()) {
     if (IsInternalTopicName(topic->name)) continue;
     const ConfigMap after = WithDefaults(topic->own_configs, defaults);
     if (after == topic->configs) continue;
@@ -125,9 +125,8 @@ absl::Status CheckDeletions(const ConfigMap& before, const v1::AlterConfigsReque
     if (!request.resets_others() || request.set().contains(key)) continue;
     return MakeError(
         v1::POLICY_VIOLATION,
-        absl::StrCat(
-            "this request can delete records, and resets settings that it does not name, such as ",
-            key, ". Nothing was changed. Use IncrementalAlterConfigs, or 'conclave config'"));
+        "this request can delete records, and resets settings that it does not name, such as ", key,
+        ". Nothing was changed. Use IncrementalAlterConfigs, or 'conclave config'");
   }
   if (request.allow_deletion()) return absl::OkStatus();
   return DeletionNotAllowed(absl::StrCat("records of ", count, count == 1 ? " topic" : " topics"));

@@ -14,7 +14,7 @@ namespace conclave::controller {
 // A changed default has the same effects on partitions as a changed topic; see PlanForSettings().
 // The response lists all topics that can lose records. Without `allow_deletion`, such a change
 // returns POLICY_VIOLATION, whose message names no topic. Other errors: those of
-// ApplyAlterations(), INVALID_CONFIG for a setting at the wrong place, and INVALID_REQUEST for an
+// ApplyAlterations(), INVALID_CONFIG for a setting in the wrong scope, and INVALID_REQUEST for an
 // unknown broker.
 absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterBrokerConfigs(
     const MetadataImage& image, const ReplicaReports& reports,

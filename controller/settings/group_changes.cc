@@ -22,10 +22,8 @@ absl::Status CheckDeadLetterTopic(const ConfigMap& before, const ConfigMap& afte
   if (topic.empty() || topic == ResolveShareGroupConfig(before).dead_letter_topic)
     return absl::OkStatus();
   if (CheckTopicName(topic).ok() && !topic.starts_with("__")) return check_write(topic);
-  return MakeError(
-      v1::INVALID_CONFIG,
-      absl::StrCat(kDeadLetterTopic,
-                   " must be a valid name of a topic, and must not begin with \"__\""));
+  return MakeError(v1::INVALID_CONFIG, kDeadLetterTopic,
+                   " must be a valid name of a topic, and must not begin with \"__\"");
 }
 
 }  // namespace
@@ -35,9 +33,8 @@ absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterGroupConfigs(
     const CheckWrite& check_write, bool is_operator) {
   const std::string& group = request.name();
   if (group.empty() || group.size() > kMaxNameBytesWithSettings) {
-    return MakeError(v1::INVALID_GROUP_ID,
-                     absl::StrCat("only a group whose name has 1 to ", kMaxNameBytesWithSettings,
-                                  " bytes can have settings"));
+    return MakeError(v1::INVALID_GROUP_ID, "only a group whose name has 1 to ",
+                     kMaxNameBytesWithSettings, " bytes can have settings");
   }
   const ConfigMap& before = image.ConfigsOfGroup(group);
   ASSIGN_OR_RETURN(const ConfigMap after,
@@ -51,11 +48,10 @@ absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterGroupConfigs(
   }
   const size_t limit = kMaxGroupsWithSettings - (is_operator ? 0 : kGroupsReservedForOperators);
   if (before.empty() && !after.empty() && image.group_configs().size() >= limit) {
-    return MakeError(
-        v1::POLICY_VIOLATION,
-        absl::StrCat(limit, " groups have settings already, which is the limit",
+    return MakeError(v1::POLICY_VIOLATION, limit,
+                     " groups have settings already, which is the limit",
                      is_operator ? "" : " for users without alter-configs on the cluster",
-                     ". Unset those of groups that you do not need any more"));
+                     ". Unset those of groups that you do not need any more");
   }
   BatchBuilder builder(now.wall);
   for (auto& record : ConfigRecords(v1::CONFIG_RESOURCE_GROUP, group, before, after))

@@ -12,13 +12,14 @@
 
 namespace conclave::controller {
 
-// Returns an error unless the user may write to the topic, which is to get dead letters.
+// Returns an error unless the user may write to the given dead-letter topic.
 using CheckWrite = std::function<absl::Status(const std::string& topic)>;
 
 // As in Kafka, the settings of a group stay until somebody unsets them, even if the group is
 // deleted. These limits keep the metadata small.
 inline constexpr size_t kMaxGroupsWithSettings = 10'000;
-// A part of the limit is reserved for operators, so that applications cannot use all of it.
+// This part of kMaxGroupsWithSettings is reserved for operators, so that applications cannot use
+// all of it.
 inline constexpr size_t kGroupsReservedForOperators = 1'000;
 inline constexpr size_t kMaxNameBytesWithSettings = 255;
 

@@ -1,6 +1,5 @@
 #include "controller/upgrade/batch_gate.h"
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/feature/level_gate.h"
@@ -15,10 +14,9 @@ absl::Status CheckPrincipalLevel(const v1::MetadataBatch& batch, FeatureLevel le
   if (level >= kRoleLevel) return absl::OkStatus();
   for (const v1::MetadataRecord& record : batch.records()) {
     if (!record.has_acl() || record.acl().acl().principal().starts_with(kUserPrefix)) continue;
-    return MakeError(v1::UNSUPPORTED_VERSION,
-                     absl::StrCat("an ACL for a role or a group needs feature level ", kRoleLevel,
-                                  ", but the cluster has level ", level,
-                                  ". Upgrade all nodes, and run 'conclave cluster upgrade'"));
+    return MakeError(v1::UNSUPPORTED_VERSION, "an ACL for a role or a group needs feature level ",
+                     kRoleLevel, ", but the cluster has level ", level,
+                     ". Upgrade all nodes, and run 'conclave cluster upgrade'");
   }
   return absl::OkStatus();
 }

@@ -7,8 +7,8 @@
 
 namespace conclave::controller {
 
-// Every batch passes this function before it is appended to the log of a cluster with the feature
-// level `level`. Returns the errors of CheckLevel().
+// Checks that the batches contain only data that the feature level `level` allows. Call this before
+// every append to the metadata log. Returns the errors of CheckLevel().
 absl::Status AdmitBatches(Batches& batches, FeatureLevel level);
 
 }  // namespace conclave::controller

@@ -18,9 +18,10 @@ struct NodeVersion {
   std::string name;
   // False if the node is down, or has not answered.
   bool has_answered = false;
-  // For a broker, this is the release of its last registration. nullopt if it is not known.
+  // The software release of the node; nullopt if unknown. For a broker, it comes from the last
+  // registration.
   std::optional<Release> release = std::nullopt;
-  // See v1::NodeVersion.
+  // The feature level that the node has stored in all its online data directories.
   FeatureLevel stored_level = kFirstLevel;
   std::string problem = {};
 };

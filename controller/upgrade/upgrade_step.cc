@@ -41,9 +41,8 @@ absl::StatusOr<Change<v1::UpgradeClusterResponse>> PlanUpgradeStep(
     const v1::UpgradeClusterRequest& request, Now now) {
   const FeatureLevel wanted = WantedLevel(image, nodes, request);
   if (wanted < image.required_level()) {
-    return MakeError(v1::INVALID_REQUEST,
-                     absl::StrCat("the cluster requires feature level ", image.required_level(),
-                                  ", which cannot be lowered to ", wanted));
+    return MakeError(v1::INVALID_REQUEST, "the cluster requires feature level ",
+                     image.required_level(), ", which cannot be lowered to ", wanted);
   }
   const bool is_second_step = image.required_level() > image.feature_level();
   const FeatureLevel next = is_second_step ? image.required_level() : wanted;

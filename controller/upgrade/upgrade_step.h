@@ -11,7 +11,7 @@
 
 namespace conclave::controller {
 
-// Takes the next step to raise the feature level, unless a node stands in the way. The first step
+// Takes the next step to raise the feature level, unless a node blocks the upgrade. The first step
 // raises the required level; it needs all `nodes` to run a version that supports it. The second one
 // raises the feature level; it needs all of them to have stored the required level.
 //

@@ -26,7 +26,7 @@ struct Admitted {
   // snapshot, `prev` is the last entry that the snapshot covers.
   LogPosition prev;
   std::vector<Entry> entries;
-  // The round of an append request or a chunk.
+  // The leader's heartbeat round, from an append request or a snapshot chunk.
   uint64_t round = 0;
 };
 
@@ -39,13 +39,13 @@ struct AdmissionResult {
 AdmissionResult Admit(const Config& config, const v1::RaftMessage& message);
 
 v1::ReplicaId ToProto(const ReplicaKey& key);
-// A directory id that is missing or invalid becomes none.
+// Converts a replica id from its wire form. A missing or invalid directory id becomes the null id.
 ReplicaKey FromProto(const v1::ReplicaId& id);
 
 // Converts an entry to its form on the wire.
 v1::RaftEntry ToProto(const Entry& entry);
-// Returns nullopt if the kind is unknown, the index or term is 0 or out of range, or the data of a
-// VOTERS entry cannot be parsed.
+// Converts an entry from its wire form. Returns nullopt if the kind is unknown, the index or term
+// is 0 or out of range, or the data of a VOTERS entry cannot be parsed.
 std::optional<Entry> FromProto(const v1::RaftEntry& entry);
 
 }  // namespace conclave::raft

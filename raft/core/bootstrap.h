@@ -20,10 +20,11 @@ struct RecoveredState {
   // The entries that were removed from the start of the log.
   LogPrefix removed = {};
   // The newest valid snapshot, which must be durable. If it does not cover `removed`, the replica
-  // asks the leader for one.
+  // asks the leader for a newer snapshot.
   std::optional<Snapshot> snapshot = {};
 
-  // Changes the hard state and the log as storage does for this write. Ignores its snapshot.
+  // Applies `write` to the hard state and the log in this object, as storage would. Ignores
+  // `write.snapshot`.
   void Apply(const Write& write);
 };
 

@@ -29,9 +29,9 @@ struct Config {
   // votes and the limit for writes grow (docs/decisions/0094-half-working-nodes.md).
   Duration election_timeout_min = Duration::Milliseconds(500);
   Duration election_timeout_max = Duration::Milliseconds(1000);
-  // A replica that has not seen a leader since its start needs the pre-votes of all voters. Once a
-  // majority has granted them, it waits this long for the others. The most complete log then wins,
-  // even if a disk has lost entries that it had synced. Zero: a majority is always enough.
+  // How long a replica waits for the remaining pre-votes after a majority has granted theirs. It
+  // waits only if it has seen no leader since its start. The most complete log then wins, even if a
+  // disk has lost entries that it had synced. Zero: a majority is always enough.
   Duration first_election_wait;
   // A leader removes an observer that has been silent for this long.
   Duration observer_silence = Duration::Seconds(5);

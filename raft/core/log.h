@@ -56,7 +56,7 @@ class RaftLog {
   bool Matches(LogPosition position) const {
     return position.index < removed_.last.index || Holds(position);
   }
-  // `index` must be in [first_index(), last_index()].
+  // Returns the entry at `index`, which must be in [first_index(), last_index()].
   const Entry& At(LogIndex index) const;
   // Returns the entries from `from` to `through`, as many as fit into `max_bytes`. The first entry
   // is always returned, even if it is larger.
@@ -80,8 +80,8 @@ class RaftLog {
     return {{*TermAt(index), index}, VotersAfter(index)};
   }
 
-  // Removes the first entries and counts them as committed. The log must either hold the last of
-  // them, or have only committed entries before it.
+  // Removes the first entries and counts them as committed. Either the log must contain the entry
+  // `prefix.last`, or all its entries before that position must be committed.
   void Remove(LogPrefix prefix);
 
   // Appends `entry`. CHECK-fails unless its index is last_index() + 1, its term is not smaller than
@@ -100,7 +100,8 @@ class RaftLog {
   }
   // Returns the changes that storage has not been given, and marks them as given.
   Unwritten TakeUnwritten();
-  // Raises durable_index() to `index`. CHECK-fails if the log has not handed out that entry.
+  // Raises durable_index() to `index`. CHECK-fails if TakeUnwritten() has not returned that entry
+  // yet.
   void MarkDurable(LogIndex index);
 
  private:
@@ -121,7 +122,8 @@ class RaftLog {
   LogIndex commit_;
   LogIndex durable_;
   LogIndex handed_;
-  // The lowest truncation that storage has not been given yet.
+  // The lowest index from which the log was truncated since the last TakeUnwritten(). Storage must
+  // still apply this truncation.
   std::optional<LogIndex> truncate_from_;
 };
 

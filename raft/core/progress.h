@@ -36,43 +36,45 @@ class Progress {
   MonotonicTime last_contact() const { return last_contact_; }
   // True if the peer has answered since the replication to it began.
   bool has_answered() const { return has_answered_; }
-  // The last round that the peer has answered; it confirms pending reads (see reads.h).
+  // The last heartbeat round that the peer has answered; it confirms pending reads (see reads.h).
   uint64_t answered_round() const { return answered_round_; }
   // The greatest commit index that the peer can adopt from the appends sent so far. An append whose
   // last entry is at index n lets the peer commit at most through n.
   LogIndex sent_commit() const { return sent_commit_; }
 
-  // True if the peer's last answer said that the peer is still joining; quorum.h has the rules for
-  // joining voters.
+  // True if the peer last reported that it has not caught up since its disk was formatted. quorum.h
+  // explains how such voters count.
   bool joining() const { return joining_; }
   void SetJoining(bool joining) { joining_ = joining; }
 
-  // Not 0 if the peer's own snapshots are damaged: it needs one that covers at least this index.
+  // The minimum index of the snapshot that the peer requests, because its own snapshots are
+  // damaged; 0 if it requests no snapshot.
   LogIndex needs_snapshot() const { return needs_snapshot_; }
   void SetNeedsSnapshot(LogIndex index) { needs_snapshot_ = index; }
-  // Set while the peer gets a snapshot instead of entries.
+  // The running snapshot transfer to the peer; empty while the peer gets log entries.
   std::optional<SnapshotSender>& transfer() { return transfer_; }
   const std::optional<SnapshotSender>& transfer() const { return transfer_; }
 
   bool CanSend(size_t max_in_flight) const {
     return probing_ ? !probe_sent_ : in_flight_.size() < max_in_flight;
   }
-  // Records that an append with entries through `last` was sent. For an append without entries
+  // Call it after sending an append with entries through `last`. For an append without entries
   // `last` is next() - 1.
   void Sent(LogIndex last, LogIndex commit);
 
-  // Records an answer to an append of `round`.
+  // Call it when the peer answers an append of the heartbeat round `round`.
   void RecordResponse(uint64_t round, MonotonicTime now);
-  // Records that the peer accepted an append: it has received the log through `received`, and its
-  // disk holds the log through `match`. Both are at most the leader's last index.
+  // Call it when the peer has accepted an append: it has received the log through `received`, and
+  // its disk holds the log through `match`. Both are at most the leader's last index.
   void Accepted(LogIndex match, LogIndex received);
-  // Records that the peer refused an append because its log lacks the entry at `rejected`, which
-  // precedes the new entries. The leader resumes at `hint`, before which the logs may be equal.
-  // Returns false and changes nothing if the answer is outdated: it belongs to an earlier
+  // Call it when the peer has refused an append because its log lacks the entry at `rejected`,
+  // which precedes the new entries. The leader resumes at `hint`, before which the logs may be
+  // equal. Returns false and changes nothing if the answer is outdated: it belongs to an earlier
   // `attempt`, or newer answers contradict it.
   bool Rejected(LogIndex rejected, LogIndex hint, uint64_t attempt);
-  // Starts to probe, because appends in flight may have been lost. `next` does not change: if
-  // appends were lost, the peer's refusal of the next one contains the index at which to resume.
+  // Goes back to sending one append at a time (probing), because appends in flight may have been
+  // lost. `next` does not change: if appends were lost, the peer's refusal of the next one contains
+  // the index at which to resume.
   void Probe();
 
  private:

@@ -18,14 +18,15 @@
 // earlier majority. The only exception is a new cluster: if a majority of the voters are joining,
 // they form a quorum by themselves.
 //
-// All this holds only for the founding voters. Majorities of two different voter sets may have just
-// one voter in common, so joining voters do not count at all once the set has changed.
+// These rules apply only to the initial voters. Majorities of two different voter sets may have
+// just one voter in common, so joining voters do not count at all once the set has changed.
 namespace conclave::raft {
 
 // Returns how many of `voters` are a majority.
 constexpr size_t MajorityOf(size_t voters) { return voters / 2 + 1; }
 
-// Returns how many established voters a quorum needs, out of `voters` in total.
+// Returns how many voters of a majority must be established, which means that they have caught up
+// since their disk was formatted. `voters` is the total number of voters.
 constexpr size_t MinEstablished(size_t voters) { return (voters + 1) / 2; }
 
 // Returns the greatest value that at least `count` of `values` have reached, or T() if there are
@@ -47,7 +48,8 @@ T ReachedByMajority(std::vector<T> values) {
   return ReachedBy(std::move(values), majority);
 }
 
-// One value for each voter, split into established and joining voters.
+// One value, such as a log index, for each voter. `joining` is for voters that are still catching
+// up after their disk was formatted; `established` is for all other voters.
 template <typename T>
 struct VoterValues {
   std::vector<T> established;
@@ -56,8 +58,8 @@ struct VoterValues {
   void Add(bool is_joining, T value) { (is_joining ? joining : established).push_back(value); }
 };
 
-// Returns the greatest value that a quorum has reached, or T() if there is none. Use this one for
-// log positions and rounds of appends.
+// Returns the greatest value that a quorum has reached, or T() if there is none. Use this function
+// for log positions and rounds of appends.
 template <typename T>
 T ReachedByQuorum(const VoterValues<T>& values) {
   std::vector<T> all = values.established;
@@ -71,8 +73,8 @@ T ReachedByQuorum(const VoterValues<T>& values) {
 enum class VoteResult { kPending, kWon, kLost };
 
 // Decides an election. `granted` counts the votes of established voters, `granted_joining` those of
-// joining voters. The election is lost once so many voters have refused that the others are no
-// majority.
+// joining voters. The election is lost once so many voters have refused that the remaining voters
+// cannot form a majority.
 constexpr VoteResult CountVotes(size_t voters, size_t granted, size_t granted_joining,
                                 size_t refused) {
   if (granted_joining >= MajorityOf(voters)) return VoteResult::kWon;

@@ -46,8 +46,8 @@ namespace conclave::raft {
 // - Deliver messages undamaged. They may be lost, repeated or reordered.
 class RaftCore {
  public:
-  // Returns DataLoss, with the place, if the recovered state contradicts itself, and
-  // InvalidArgument if the configuration is invalid.
+  // Returns DataLoss, with the location of the problem, if the recovered state contradicts itself,
+  // and InvalidArgument if the configuration is invalid.
   static absl::StatusOr<std::unique_ptr<RaftCore>> Create(Config config, RecoveredState recovered,
                                                           Random random, MonotonicTime now);
 
@@ -84,8 +84,8 @@ class RaftCore {
   // replica then ignores replicas with another id.
   void SetQuorumId(QuorumId id, MonotonicTime now);
 
-  // Reports that a snapshot of the application is durable. The log then loses the entries that the
-  // previous snapshot covers, so that one stays usable, too.
+  // Reports that a snapshot of the application is durable. The log keeps the entries after the
+  // previous snapshot, so that the previous snapshot stays usable as a fallback.
   void SnapshotSaved(Snapshot snapshot, MonotonicTime now);
 
   // Appends a VOTERS entry, which takes effect at once. Returns FailedPrecondition unless
@@ -122,7 +122,8 @@ class RaftCore {
   // True if the snapshots of this replica are lost. It votes and stores entries, but neither
   // applies them nor leads until it has the leader's snapshot.
   bool lacks_snapshot() const { return delivered_ + 1 < log_.first_index(); }
-  // True if a peer that has lost its snapshots needs a newer one than this leader has.
+  // True if a peer has lost its snapshots, and this leader's newest snapshot is too old to replace
+  // them.
   bool PeerNeedsNewerSnapshot() const;
   // Returns true if this replica is the leader and an entry of its term is committed. Once that
   // entry has been applied, the leader's state is current and it may serve requests.
@@ -239,7 +240,8 @@ class RaftCore {
   // The time since which changes have been waiting for the next write; empty if there are none.
   std::optional<MonotonicTime> unwritten_since_;
   std::optional<Duration> last_write_time_;
-  // How long a write took when this replica was elected. It shrinks when the disk gets faster.
+  // The duration of a log write at the time this replica was elected. WriteLimit() grows with it,
+  // so that a leader with a slow disk does not resign. It shrinks when the disk gets faster.
   Duration tolerated_write_time_;
 
   Role role_ = Role::kObserver;
@@ -252,7 +254,8 @@ class RaftCore {
   MonotonicTime announce_deadline_ = MonotonicTime::Never();  // for observers
   // True once this replica has followed a leader or been one since its start.
   bool has_seen_leader_ = false;
-  // The end of Config::first_election_wait; empty until a majority has granted its pre-votes.
+  // The time at which this replica stops waiting for the remaining pre-votes
+  // (Config::first_election_wait); empty until a majority has granted its pre-votes.
   std::optional<MonotonicTime> first_election_at_;
   uint64_t pre_vote_round_ = 0;
   int votes_without_leader_ = 0;

@@ -20,15 +20,13 @@ struct ConfirmedRead {
 // thread-safe.
 class PendingReads {
  public:
-  // Adds a read that arrived at commit index `commit`. `round` is the first round that can confirm
-  // it; it must not be smaller than in earlier calls.
+  // Adds a read that arrived at commit index `commit`. `round` is the first heartbeat round that
+  // can confirm it; it must not be smaller than in earlier calls.
   void Add(ReadContext context, LogIndex commit, uint64_t round) {
     reads_.push_back({context, commit, round});
   }
   size_t size() const { return reads_.size(); }
   bool empty() const { return reads_.empty(); }
-  // Returns the latest round that a read waits for, or 0 if no read is waiting.
-  uint64_t newest_round() const { return reads_.empty() ? 0 : reads_.back().round; }
 
   // Removes and returns the reads that are confirmed once a quorum has answered round `answered`.
   // `floor` is the index of the first entry of the leader's term, which must be committed. Every

@@ -24,11 +24,12 @@ struct Write {
   // the stored log. Storage deletes these entries. It keeps only the position of the last one and
   // the voters at that position.
   std::optional<LogPrefix> remove = {};
-  // Contiguous entries. The first one follows the last entry in storage, or the removed ones.
+  // The entries to append, without gaps. They directly follow the last stored entry, or the removed
+  // prefix of the log.
   std::vector<Entry> entries;
 
   // A snapshot from the leader. It is not a part of the batch: the driver must make it durable
-  // before.
+  // before it writes the batch.
   std::optional<Snapshot> snapshot = {};
 };
 

@@ -23,10 +23,10 @@ enum class RejectionReason {
   // driver must end the process.
   kContradictsCommitted,
   kTooManyObservers,
-  // The sender's quorum was founded or recovered separately from this replica's quorum.
+  // The sender's quorum was bootstrapped or recovered separately from this replica's quorum.
   kWrongQuorum,
-  // This replica is joining, but the voters have changed since the founding. It can never take
-  // part, so the driver must end the process.
+  // This replica was formatted as an initial voter, but the voter set has changed since the
+  // bootstrap. The replica can never join the quorum, so the driver must end the process.
   kFormattedAgain,
   // The sender is not a voter and has a later term than the leader, which is alive (Ongaro's
   // thesis 4.2.3).
@@ -64,7 +64,7 @@ inline const char* RejectionName(RejectionReason reason) {
 
 struct Rejection {
   RejectionReason reason = RejectionReason::kMalformed;
-  // The sender, as far as the message contains it; the node is kNoNode if it does not.
+  // The sender of the rejected message. Its node id is kNoNode if the message names no sender.
   ReplicaKey from;
   // A text for operators: the expected and the received value.
   std::string detail;

@@ -25,7 +25,8 @@ struct Campaign {
   // voters, see quorum.h).
   std::set<ReplicaKey> joining;
   std::set<ReplicaKey> refused;
-  // A candidate counts its own vote once this write is durable.
+  // The write that stores the candidate's vote for itself. The vote counts once this write is
+  // durable.
   WriteTicket own_vote;
 };
 
@@ -37,8 +38,8 @@ struct Observer {
 // A leader's intention to resign in favour of another voter (Ongaro's thesis 3.10).
 struct HandOver {
   ReplicaKey successor;
-  // Until this time, the leader waits for a moment in which the successor has all entries and all
-  // are committed.
+  // The latest time at which the leader resigns. It resigns earlier once all entries are committed
+  // and the successor has them.
   MonotonicTime deadline;
 };
 
@@ -58,7 +59,7 @@ struct Leadership {
   // The total size of the entries above the commit index, in bytes.
   size_t uncommitted_bytes = 0;
   // The commit index at the last two heartbeats, the older one first. A peer that has reached the
-  // older one is in sync.
+  // older index is in sync.
   std::array<LogIndex, 2> recent_commits;
   std::optional<HandOver> hand_over;
 };

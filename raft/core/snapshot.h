@@ -14,9 +14,9 @@ namespace conclave::raft {
 // Describes the first entries of a log, all of them committed, after they were removed. The default
 // describes no entries.
 struct LogPrefix {
-  // The last of these entries.
+  // The last removed entry.
   LogPosition last;
-  // The voters that are in effect after them.
+  // The voters that are in effect after the last removed entry.
   VoterSet voters;
 
   v1::LogPrefix ToProto() const;
@@ -29,7 +29,7 @@ struct LogPrefix {
 // The state of the application after the entries of `prefix` (Raft 7). Copies share the data.
 struct Snapshot {
   LogPrefix prefix;
-  // Never null. Raft does not interpret it.
+  // The serialized state of the application; never null. Raft does not interpret it.
   std::shared_ptr<const std::string> data;
 
   LogIndex index() const { return prefix.last.index; }

@@ -31,7 +31,7 @@ class SnapshotSender {
   uint32_t checksum_;
   uint64_t offset_ = 0;
   bool is_requested_ = false;
-  // The round in which the last data was sent; empty before the first data.
+  // The heartbeat round in which the last data was sent; empty before the first data.
   std::optional<uint64_t> sent_round_;
 };
 

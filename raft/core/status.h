@@ -21,7 +21,7 @@ struct Counters {
   uint64_t elections = 0;          // terms in which this replica was a candidate
   uint64_t elections_won = 0;
   uint64_t quorum_resignations = 0;  // resignations because a majority was silent
-  uint64_t stall_resignations = 0;   // resignations because an own write was too slow
+  uint64_t stall_resignations = 0;   // resignations because a local write was too slow
   uint64_t truncations = 0;
   uint64_t snapshots_installed = 0;  // snapshots that came from a leader
   uint64_t appends_sent = 0;         // appends with and without entries
@@ -69,7 +69,7 @@ struct Status {
   // How long the last write has needed to become durable; nullopt if there was none.
   std::optional<Duration> last_write_time = std::nullopt;
   // The other voters that have sent no message for several election timeouts. Followers do not talk
-  // to each other, so this has a meaning only while there is no leader.
+  // to each other, so this list is meaningful only while there is no leader.
   std::vector<NodeId> silent_voters = {};
 };
 

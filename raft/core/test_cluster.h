@@ -14,8 +14,8 @@
 
 namespace conclave::raft {
 
-// A cluster of cores. Unless a test changes it, the network loses nothing and disks sync at once.
-// Time passes only when a test calls for it. Nodes are numbered from 1.
+// A simulated cluster of RaftCore objects. Unless a test changes it, the network loses nothing and
+// disks sync at once. Time passes only when a test calls for it. Nodes are numbered from 1.
 class TestCluster {
  public:
   // Creates voters 1 to `voters`, formatted with the same log, and then observers with empty disks.
@@ -37,7 +37,7 @@ class TestCluster {
   // Makes node `id` the leader: lets it time out when no node has heard from a leader for long, and
   // delivers all messages that follow.
   void Elect(int id);
-  // As Elect, but delivers no messages.
+  // Lets the election timeout of node `id` expire. Unlike Elect(), it delivers no messages.
   void TimeOut(int id);
   // Advances the time step by step, so that no deadline is missed, and delivers messages at each
   // step.

@@ -46,7 +46,8 @@ struct HardState {
   // node may have had an earlier disk, whose votes and acknowledgements are lost; quorum.h has the
   // rules for such voters.
   bool joining = false;
-  // The id of the quorum whose log this is; none until the replica knows that the id is committed.
+  // The id of the quorum that owns this log. It is the null id until the replica knows that the id
+  // is committed.
   QuorumId quorum = {};
 
   friend bool operator==(const HardState&, const HardState&) = default;
@@ -62,11 +63,12 @@ struct Entry {
   LogIndex index;
   Term term;
   EntryKind kind = EntryKind::kNoop;
-  // Never null. The log, writes and committed entries share the same bytes.
+  // The payload of the entry; never null. The log, writes and committed entries share the same
+  // bytes.
   std::shared_ptr<const std::string> data;
 
-  // Returns the size that counts towards limits in bytes. The constant stands for the other fields
-  // on the wire.
+  // Returns the entry's size in bytes, for size limits. The 32 bytes are an estimate for the index,
+  // the term and the kind.
   size_t Bytes() const { return data->size() + 32; }
   LogPosition position() const { return {.term = term, .index = index}; }
 };

@@ -26,16 +26,16 @@ struct VoterStep {
   std::optional<VoterSet> voters = {};
 };
 
-// Returns the next step of a change, from the status of the leader. The function keeps no state, so
-// a new leader continues where the old one stopped. Only peers that have answered at or after
-// `since` count as working. Returns INCONSISTENT_VOTER_SET if the change is impossible, or if no
-// majority of the new voters is reachable.
+// Returns the next step of a change of the voter set, from the status of the leader. The function
+// keeps no state, so a new leader continues where the old one stopped. Only peers that have
+// answered at or after `since` count as working. Returns INCONSISTENT_VOTER_SET if the change is
+// impossible, or if no majority of the new voters is reachable.
 absl::StatusOr<VoterStep> NextVoterStep(const Status& leader, const VoterChange& change,
                                         MonotonicTime since);
 
 // Returns an error unless `after` may directly follow `before` in a log. They may differ by one
-// voter, so that their majorities overlap (Ongaro's thesis 4.1). An entry of its own must mark the
-// founding voters as changed first (docs/decisions/0037).
+// voter, so that their majorities overlap (Ongaro's thesis 4.1). Before the first change of the
+// initial voters, a separate entry must set VoterSet::changed() (docs/decisions/0037).
 absl::Status CheckSuccession(const VoterSet& before, const VoterSet& after);
 
 }  // namespace conclave::raft

@@ -35,7 +35,8 @@ class VoterSet {
   bool Contains(const ReplicaKey& key) const;
   // Returns the voter with this node id, whatever its directory is; nullptr if there is none.
   const Member* Find(NodeId node) const;
-  // False for the founding voters. Joining voters count only among those (see quorum.h).
+  // False while the quorum still has its initial voters. Only then do newly formatted (joining)
+  // voters count in a majority (see quorum.h).
   bool changed() const { return changed_; }
 
   // These functions return a modified copy, whose members must be valid for `Of`. With() replaces a

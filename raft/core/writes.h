@@ -30,11 +30,11 @@ class WritesInFlight {
   // Returns the time since which the oldest pending write has been waiting.
   std::optional<MonotonicTime> OldestSince() const;
 
-  // Records that the log was truncated from `index`. When a pending write completes, only its
+  // Reports that the log was truncated from `index`. When a pending write completes, only its
   // entries before `index` count as durable.
   void Truncated(LogIndex index);
 
-  // Records that the write `ticket` and all earlier ones are durable. Returns the last index that
+  // Marks the write `ticket` and all earlier writes as durable. Returns the last index that
   // they made durable, or 0 if no write was pending up to `ticket`. CHECK-fails for a ticket that
   // `Add` never returned.
   LogIndex Complete(WriteTicket ticket);

@@ -19,10 +19,10 @@ namespace conclave::raft {
 // only it can confirm. Not thread-safe.
 class AddressBook {
  public:
-  // The book forgets the peer that has been silent longest if it has more than this many.
+  // Above this number of peers, the peer that has been silent longest is evicted.
   static constexpr size_t kMaxPeers = 256;
 
-  // A confirmation is valid for the time `validity`.
+  // `validity` is how long an address stays confirmed after the peer has reported that it works.
   AddressBook(std::multimap<NodeId, std::string> configured, Duration validity)
       : configured_(std::move(configured)), validity_(validity) {}
 
@@ -30,11 +30,11 @@ class AddressBook {
   const std::string& own() const { return own_; }
   void SetOwn(std::string address) { own_ = std::move(address); }
 
-  // Records the addresses in a message that the Raft core has accepted.
+  // Stores the addresses from a message that the Raft core has accepted.
   void Learn(const v1::RaftMessage& message, MonotonicTime now);
 
-  // Adds this controller's address and its confirmation to an outgoing message. Returns the
-  // addresses to which it must go.
+  // Adds two addresses to an outgoing message: this controller's own address, and the address at
+  // which the peer last reached this controller. Returns the addresses to send the message to.
   std::vector<std::string> Route(v1::RaftMessage& message, const VoterSet& voters,
                                  MonotonicTime now);
 
@@ -46,7 +46,8 @@ class AddressBook {
     std::string announced;
     std::string confirmed;
     MonotonicTime confirmed_until;
-    // The address at which the peer has reached this controller since the last message to it.
+    // The address that the peer last used to reach this controller. The next message to the peer
+    // confirms that this address works.
     std::string to_confirm;
     MonotonicTime last_heard;
   };

@@ -227,23 +227,20 @@ void RaftNode::LogRejections(const std::vector<Rejection>& rejections) {
                    << RejectionName(rejection.reason) << ": " << rejection.detail;
     }
     if (rejection.reason == RejectionReason::kFormattedAgain) {
-      return Fail(MakeError(
-          v1::INCONSISTENT_VOTER_SET,
-          absl::StrCat(rejection.detail,
-                       ". Format an empty directory without --initial-voters (or with "
-                       "--replace-lost-disk), start this controller on it "
-                       "with controller.bootstrap, and run 'conclave quorum replace-voter ",
-                       core_->self().node.value(), "' (or add-voter, if no voter has this id)")));
+      return Fail(MakeError(v1::INCONSISTENT_VOTER_SET, rejection.detail,
+                            ". Format an empty directory without --initial-voters (or with "
+                            "--replace-lost-disk), start this controller on it "
+                            "with controller.bootstrap, and run 'conclave quorum replace-voter ",
+                            core_->self().node.value(),
+                            "' (or add-voter, if no voter has this id)"));
     }
     if (rejection.reason == RejectionReason::kContradictsCommitted) {
-      Fail(MakeError(
-          v1::STORAGE_ERROR,
-          absl::StrCat("the metadata log has two histories: controller ",
-                       rejection.from.node.value(),
-                       " sent an entry that contradicts a committed entry of this controller (",
-                       rejection.detail,
-                       "). Compare the controllers' logs with 'conclave dump' before you restart "
-                       "this one")));
+      Fail(MakeError(v1::STORAGE_ERROR, "the metadata log has two histories: controller ",
+                     rejection.from.node.value(),
+                     " sent an entry that contradicts a committed entry of this controller (",
+                     rejection.detail,
+                     "). Compare the controllers' logs with 'conclave dump' before you restart "
+                     "this one"));
       return;
     }
   }

@@ -34,7 +34,7 @@ class RaftListener {
   // leader. OnCommitted continues with the entries after it.
   virtual void OnSnapshot(const Snapshot& snapshot) = 0;
 
-  // Returns a function that serializes the listener's present state, for a snapshot. The function
+  // Returns a function that serializes the listener's current state, for a snapshot. The function
   // runs later and on another thread.
   virtual SnapshotWriter::Serialize CaptureState() = 0;
 
@@ -67,7 +67,7 @@ class RaftNode {
  public:
   struct Options {
     Config config;
-    // The host:port of nodes, from the configuration; see AddressBook.
+    // The host:port of each controller, from the configuration; see AddressBook.
     std::multimap<NodeId, std::string> endpoints;
     SnapshotWriter::Limits snapshot_limits;
   };
@@ -96,16 +96,18 @@ class RaftNode {
   // Reports that the stream that carried messages from `peer` broke.
   void PeerStreamReset(const ReplicaKey& peer);
 
-  // Propose and ReadIndex behave as in RaftCore, but return STORAGE_ERROR after a fatal error.
+  // Propose() appends an entry, and ReadIndex() starts a linearizable read. Both behave as in
+  // RaftCore, but return STORAGE_ERROR after a fatal error.
   absl::StatusOr<LogPosition> Propose(std::string data);
   absl::Status ReadIndex(ReadContext context);
-  // These functions behave as in RaftCore.
+  // These functions store the quorum's id, transfer the leadership, and resign. RaftCore documents
+  // the details.
   void SetQuorumId(QuorumId id);
   absl::Status TransferLeadership(const ReplicaKey& successor);
   void StepDown();
 
-  // Takes the next step of a change; see NextVoterStep(). Returns why the change is not complete,
-  // or "" if it is committed.
+  // Takes the next step of adding or removing a voter; see NextVoterStep(). Returns why the change
+  // is not complete, or "" if it is committed.
   absl::StatusOr<std::string> ChangeVoters(const VoterChange& change, MonotonicTime since);
 
   // The number of snapshots that this node could not write.
@@ -123,7 +125,8 @@ class RaftNode {
            std::unique_ptr<LogStorage> storage, Environment environment);
 
   MonotonicTime Now() const { return executor_.clock().Now(); }
-  // Does all work that the core has, until it has no more.
+  // Handles the Raft core's pending output (writes, messages, committed entries) until no output is
+  // left.
   void Process();
   // Calls Process() after the running task. Several proposals and reads can then share writes and
   // messages, and Propose and ReadIndex never call the listener themselves.
@@ -131,8 +134,8 @@ class RaftNode {
   void Handle(Ready ready);
   void Deliver(const Ready& ready);
   void MaybeWriteSnapshot();
-  // Proposes to store a voter's address, which is known to work, if this node leads and the voter
-  // set has another one.
+  // Updates the voter's address in the voter set by proposing a new set. Does nothing if this node
+  // is not the leader, or if the set has `address` already.
   void MaybeStoreAddress(const ReplicaKey& voter, const std::string& address);
   void SendNow(v1::RaftMessage message);
   void LogRejections(const std::vector<Rejection>& rejections);

@@ -17,8 +17,8 @@ namespace conclave::raft {
 // executors have stopped.
 class SnapshotWriter {
  public:
-  // A snapshot is due when the entries since the last one have `bytes`, or the first of them was
-  // applied `interval` ago.
+  // A snapshot is due when the entries since the last snapshot reach a total size of `bytes`, or
+  // when the oldest of these entries was applied `interval` ago.
   struct Limits {
     uint64_t bytes = 4 << 20;
     Duration interval = Duration::Seconds(3600);
@@ -32,10 +32,10 @@ class SnapshotWriter {
                  Executor& background)
       : limits_(limits), directory_(directory), executor_(executor), background_(background) {}
 
-  // Counts an entry that was applied and is in no snapshot.
+  // Counts a newly applied entry towards the limits that trigger the next snapshot.
   void Count(const Entry& entry);
-  // Returns true if a limit is reached or `is_needed`. Returns false during a write, and for a
-  // while after a failed one.
+  // Returns true if a snapshot should be written now: the size or time limit is reached, or
+  // `is_needed` is true. Returns false during a write, and for a while after a failed one.
   bool IsDue(bool is_needed) const;
 
   // Writes a snapshot of all counted entries. Calls `saved` on `executor` once it is durable. Logs
@@ -53,7 +53,7 @@ class SnapshotWriter {
   Executor& background_;
   uint64_t bytes_ = 0;
   MonotonicTime due_at_ = MonotonicTime::Never();
-  // Never() during a write.
+  // The earliest time for the next snapshot; Never() while a snapshot is being written.
   MonotonicTime not_before_;
   uint64_t failures_ = 0;
   absl::Status last_result_;

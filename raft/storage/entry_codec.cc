@@ -21,7 +21,7 @@ std::string WithChecksum(std::string bytes) {
 }
 
 absl::Status Damaged(const char* what, const std::string& how) {
-  return MakeError(v1::STORAGE_ERROR, absl::StrCat("the ", what, " is damaged: ", how));
+  return MakeError(v1::STORAGE_ERROR, "the ", what, " is damaged: ", how);
 }
 
 // Verifies the checksum at the end of `value` and returns the bytes before it.
@@ -78,11 +78,10 @@ std::string EncodeFormat() { return WithChecksum(std::string(kFormatVersion)); }
 absl::Status CheckFormat(std::string_view value) {
   ASSIGN_OR_RETURN(const auto body, Checked("format record", value));
   if (body == kFormatVersion) return absl::OkStatus();
-  return MakeError(v1::UNSUPPORTED_VERSION,
-                   absl::StrCat("the log's format is \"", std::string(body),
-                                "\", but this version "
-                                "reads \"",
-                                std::string(kFormatVersion), "\""));
+  return MakeError(v1::UNSUPPORTED_VERSION, "the log's format is \"", std::string(body),
+                   "\", but this version "
+                   "reads \"",
+                   std::string(kFormatVersion), "\"");
 }
 
 std::string EntryKey(LogIndex index) {

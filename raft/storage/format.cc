@@ -15,11 +15,9 @@ namespace conclave::raft {
 namespace {
 
 absl::Status Bad(const std::string& part, const std::string& why) {
-  return MakeError(
-      v1::INVALID_REQUEST,
-      absl::StrCat("initial voters: \"", part, "\" ", why,
+  return MakeError(v1::INVALID_REQUEST, "initial voters: \"", part, "\" ", why,
                    ". Write each voter as id@host:port#directory-id and separate voters "
-                   "with commas"));
+                   "with commas");
 }
 
 // Returns the canonical text of the endpoint, to which the other controllers connect.
@@ -74,7 +72,7 @@ absl::StatusOr<VoterSet> ParseInitialVoters(const std::string& text) {
   auto voters = VoterSet::Of(std::move(members));
   if (!voters.ok()) {
     return MakeError(v1::INVALID_REQUEST,
-                     absl::StrCat("initial voters: ", std::string(voters.status().message())));
+                     "initial voters: ", std::string(voters.status().message()));
   }
   return voters;
 }
@@ -91,10 +89,9 @@ std::string InitialVotersText(const VoterSet& voters) {
 absl::Status FormatVoterLog(const std::string& path, const VoterSet& voters,
                             const ReplicaKey& self) {
   if (!voters.Contains(self)) {
-    return MakeError(
-        v1::INVALID_REQUEST,
-        absl::StrCat("node ", self.node.value(), " with directory ", self.directory.ToString(),
-                     " is not among the initial voters ", InitialVotersText(voters)));
+    return MakeError(v1::INVALID_REQUEST, "node ", self.node.value(), " with directory ",
+                     self.directory.ToString(), " is not among the initial voters ",
+                     InitialVotersText(voters));
   }
   return RocksDbLogStorage::Create(path, FormatInitialVoters(voters));
 }

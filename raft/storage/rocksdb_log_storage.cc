@@ -27,19 +27,17 @@ std::string_view ToView(const rocksdb::Slice& slice) { return {slice.data(), sli
 
 absl::Status StorageError(const std::string& path, const char* action,
                           const rocksdb::Status& status) {
-  return MakeError(v1::STORAGE_ERROR, absl::StrCat("cannot ", action, " the Raft log in ", path,
-                                                   ": ", status.ToString()));
+  return MakeError(v1::STORAGE_ERROR, "cannot ", action, " the Raft log in ", path, ": ",
+                   status.ToString());
 }
 
 absl::Status InLog(const std::string& path, const std::string& where, const absl::Status& status) {
-  return MakeError(
-      ErrorCodeOf(status),
-      absl::StrCat("the Raft log in ", path, " cannot be used: ", where, ": ",
+  return MakeError(ErrorCodeOf(status), "the Raft log in ", path, " cannot be used: ", where, ": ",
                    std::string(status.message()),
                    ". If a majority of the other controllers works, start this controller on a "
                    "newly formatted directory and run 'conclave quorum replace-voter'. Otherwise "
                    "see 'conclave quorum recover --help'. Never use an old copy of the directory, "
-                   "because newer votes and changes are missing there"));
+                   "because newer votes and changes are missing there");
 }
 
 // Remembers errors of RocksDB's background work, after which all writes must fail.
@@ -93,12 +91,10 @@ absl::Status CheckTails(const std::string& path, rocksdb::Env* env) {
     if (read.IsNotFound()) continue;  // a running node may delete files at any time
     if (!read.ok()) return StorageError(path, "read the files of", read);
     if (const auto damage = FindTailDamage(bytes)) {
-      return InLog(
-          path, name,
-          MakeError(v1::STORAGE_ERROR,
-                    absl::StrCat("the record at byte ", damage->at,
-                                 " is damaged: complete records follow it, for example at byte ",
-                                 damage->whole_at)));
+      return InLog(path, name,
+                   MakeError(v1::STORAGE_ERROR, "the record at byte ", damage->at,
+                             " is damaged: complete records follow it, for example at byte ",
+                             damage->whole_at));
     }
   }
   return absl::OkStatus();
@@ -236,10 +232,9 @@ class RocksDbLogStorage::Impl {
 
   absl::Status Append(const std::vector<Write>& writes) {
     if (failed_ || listener_->failed()) {
-      return MakeError(v1::STORAGE_ERROR,
-                       absl::StrCat("the Raft log in ", path_,
-                                    " had a write error, and it is unknown what is on disk. "
-                                    "Restart the controller"));
+      return MakeError(v1::STORAGE_ERROR, "the Raft log in ", path_,
+                       " had a write error, and it is unknown what is on disk. "
+                       "Restart the controller");
     }
     rocksdb::WriteBatch batch;
     for (const Write& write : writes) AddToBatch(write, batch);
@@ -276,9 +271,9 @@ class RocksDbLogStorage::Impl {
       auto entry = codec::DecodeEntry(ToView(it->value()));
       if (!entry.ok()) return InLog(path_, where, entry.status());
       if (entry->index != expected) {
-        return InLog(path_, where,
-                     MakeError(v1::STORAGE_ERROR, absl::StrCat("the entry is stored with index ",
-                                                               entry->index.value())));
+        return InLog(
+            path_, where,
+            MakeError(v1::STORAGE_ERROR, "the entry is stored with index ", entry->index.value()));
       }
       entries.push_back(*std::move(entry));
     }

@@ -31,7 +31,7 @@ namespace conclave::raft {
 //   byte of the record is detected by its checksum.
 // - Zeros from the start of a record to the end of the file. A file system may show zeros after a
 //   crash if it had extended the file but not yet written the data.
-// - A newest WAL file that is missing, or that was cut off at any byte.
+// - A newest WAL file that is missing, or that was truncated at any byte.
 //
 // All of this damage reaches the end of the file. Any damage before the last complete record is
 // detected, even where RocksDB itself would silently drop the records after it (see tail_check.h).

@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 
 namespace conclave::raft {
@@ -15,10 +14,9 @@ SnapshotFile ToFile(const Snapshot& snapshot) {
 absl::StatusOr<Snapshot> FromFile(const SnapshotFile& file) {
   auto voters = VoterSet::Parse(file.voters);
   if (!voters.ok()) {
-    return MakeError(v1::STORAGE_ERROR,
-                     absl::StrCat("the snapshot of index ", file.index.value(),
-                                  " is not from a controller; remove it. To use a broker's "
-                                  "snapshot, see 'conclave quorum recover --help'"));
+    return MakeError(v1::STORAGE_ERROR, "the snapshot of index ", file.index.value(),
+                     " is not from a controller; remove it. To use a broker's "
+                     "snapshot, see 'conclave quorum recover --help'");
   }
   return Snapshot{{{file.term, file.index}, *std::move(voters)}, file.data};
 }

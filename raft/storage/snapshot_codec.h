@@ -9,7 +9,8 @@ namespace conclave::raft {
 
 // These functions convert between a snapshot of the Raft log and the contents of its file.
 SnapshotFile ToFile(const Snapshot& snapshot);
-// Returns STORAGE_ERROR if the file has no valid voters, like the snapshot of a broker.
+// Converts a snapshot file to a Raft snapshot. Returns STORAGE_ERROR if the file has no valid
+// voters. For example, a broker's snapshot file has no voters.
 absl::StatusOr<Snapshot> FromFile(const SnapshotFile& file);
 
 }  // namespace conclave::raft

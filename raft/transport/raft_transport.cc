@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "common/base/error/error.h"
-#include "common/network/rpc/backoff.h"
+#include "common/base/random/backoff.h"
 
 namespace conclave::raft {
 namespace {

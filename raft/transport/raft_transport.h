@@ -39,7 +39,7 @@ class RaftTransport : public MessagePort {
   RaftTransport(Transport& transport, Executor& executor, const Random& random);
   ~RaftTransport() override;
 
-  // Adds the method that accepts the streams of other controllers.
+  // Registers the RPC method that accepts the streams of other controllers.
   void AddMethods(MethodTable& table);
   // Sets the receiver of incoming messages. Until then they are dropped.
   void SetReceiver(Receiver receiver) { receiver_ = std::move(receiver); }

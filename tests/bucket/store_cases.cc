@@ -13,11 +13,11 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "broker/tier/part_cache.h"
-#include "broker/tier/root_search.h"
-#include "broker/tier/sweep.h"
-#include "broker/tier/tier_reader.h"
-#include "broker/tier/tier_writer.h"
+#include "broker/bucket/garbage_sweep.h"
+#include "broker/bucket/object_part_cache.h"
+#include "broker/bucket/root_search.h"
+#include "broker/bucket/tier_reader.h"
+#include "broker/bucket/tier_writer.h"
 #include "common/base/buffer/buffer.h"
 #include "common/base/clock/system_clock.h"
 #include "common/base/executor/future.h"
@@ -25,10 +25,10 @@
 #include "common/base/fs/posix_file_system.h"
 #include "common/base/random/random.h"
 #include "common/base/types/ids.h"
+#include "common/data/bucket/tier_commit.h"
 #include "common/data/metadata/partition.h"
 #include "common/data/record/batch_builder.h"
 #include "common/data/record/batch_header.h"
-#include "common/data/tier/tier_commit.h"
 #include "common/network/bucket/bucket_client.h"
 #include "common/network/bucket/bucket_error.h"
 #include "common/network/bucket/bucket_url.h"
@@ -37,7 +37,7 @@
 #include "common/network/bucket/probe.h"
 #include "common/network/bucket/testing/bucket_contract.h"
 
-namespace conclave::tier {
+namespace conclave::bucket {
 namespace {
 
 using bucket::Failure;
@@ -182,7 +182,7 @@ TEST_F(StoreTest, StoresFindsReadsAndSweepsATier) {
                                QuorumId::FromRandom(0, 1)};
   ASSERT_EQ(Wait([&] { return bucket::ClaimBucket(*client_, owner); }), absl::OkStatus());
   const PartitionId partition = {TopicId::FromRandom(1, 1), PartitionIndex()};
-  PartCache cache(*client_, size_t{64} << 20);
+  ObjectPartCache cache(*client_, size_t{64} << 20);
   TierWriter writer(
       {.partition = partition, .authority = {1, LeaderEpoch(), BrokerEpoch()}, .page_extents = 2},
       {*client_, cache, &AcceptCommit, Random(1)}, {});
@@ -191,9 +191,10 @@ TEST_F(StoreTest, StoresFindsReadsAndSweepsATier) {
     ASSERT_EQ(Wait([&] { return writer.Append({LargeUpload(offset), {}, {}}); }), absl::OkStatus());
   }
   ASSERT_EQ(Wait([&] { return writer.Expire({.log_start = Offset(256)}); }), absl::OkStatus());
-  Sweep sweep(*client_, owner);
+  GarbageSweep sweep(*client_, owner);
   EXPECT_EQ(Wait([&] {
-              return sweep.SweepPartition({cache, partition, writer.pointer()}, Sweep::Scope::kAll);
+              return sweep.SweepPartition({cache, partition, writer.pointer()},
+                                          GarbageSweep::Scope::kAll);
             }),
             absl::OkStatus());
   // Two objects with records, one page and three roots are garbage.
@@ -212,4 +213,4 @@ TEST_F(StoreTest, StoresFindsReadsAndSweepsATier) {
 }
 
 }  // namespace
-}  // namespace conclave::tier
+}  // namespace conclave::bucket

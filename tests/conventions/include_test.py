@@ -49,7 +49,7 @@ CORES = {
     "broker/coordinator": [r"broker/coordinator/.*\.h"],
     "broker/group": [r"broker/(coordinator|group)/.*\.h", r"re2/re2\.h"],
     "broker/group/classic": [r"broker/group/.*\.h", r"common/data/kafka/.*\.h"],
-    "broker/group/shares": [r"broker/(group|share)/.*\.h"],
+    "broker/group/share": [r"broker/(group|share)/.*\.h"],
     "broker/share": [r"broker/share/.*\.h", r"broker/coordinator/types\.h"],
     "broker/transaction": [r"broker/(coordinator|transaction)/.*\.h"],
     # Several state machines use the metadata image, so the same rules apply to it.

@@ -4,7 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "broker/log/small_files/sealed_json.h"
+#include "broker/log/checkpoints/sealed_json.h"
 
 namespace conclave::fuzz {
 

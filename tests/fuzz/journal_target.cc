@@ -1,7 +1,7 @@
 #include <glog/logging.h>
 
 #include "broker/journal/journal_format.h"
-#include "broker/journal/journaled_records.h"
+#include "broker/journal/recovered_journal.h"
 #include "common/base/fs/sim_file_system.h"
 #include "tests/fuzz/files.h"
 #include "tests/fuzz/records.h"
@@ -47,7 +47,7 @@ bool FuzzJournal(Mutator& mutator) {
   for (size_t edits = mutator.Below(3); edits > 0; --edits) CorruptFile(mutator, files);
   SimFileSystem fs;
   WriteFiles(fs, files);
-  const auto records = journal::JournaledRecords::Read(fs, "/journal").value();
+  const auto records = journal::RecoveredJournal::Read(fs, "/journal").value();
   auto options = SmallLogOptions();
   options.journaled = records.Find({*TopicId::FromBytes(kSampleId), PartitionIndex(0)});
   if (options.journaled == nullptr) return false;

@@ -1,9 +1,9 @@
 #include <glog/logging.h>
 
 #include "broker/link/connection/scram_client.h"
-#include "broker/link/copy/committed_batches.h"
-#include "broker/link/copy/gap_limits.h"
-#include "broker/link/copy/record_comparison.h"
+#include "broker/link/mirror/committed_batches.h"
+#include "broker/link/mirror/gap_limits.h"
+#include "broker/link/mirror/record_comparison.h"
 #include "broker/link/source/source_fetch.h"
 #include "broker/link/source/source_groups.h"
 #include "broker/link/source/source_offsets.h"
@@ -40,7 +40,7 @@ absl::Status CopyRecords(Mutator& mutator, const link::FetchedRecords& fetched) 
   return status;
 }
 
-Future<absl::Status> ReadAdministration(link::SourceCluster& source, link::SourceLeader leader) {
+Future<absl::Status> ReadAdministration(link::SourceClient& source, link::SourceLeader leader) {
   const auto all = [](const std::string&) { return true; };
   absl::Status status = (co_await link::ReadBounds(source, {leader})).at(0).status();
   status.Update((co_await link::ReadGroups(source, {all, all})).status());
@@ -55,7 +55,7 @@ Future<absl::Status> ReadAdministration(link::SourceCluster& source, link::Sourc
   co_return status;
 }
 
-Future<absl::Status> ReadSource(Mutator& mutator, link::SourceCluster& source) {
+Future<absl::Status> ReadSource(Mutator& mutator, link::SourceClient& source) {
   CO_RETURN_IF_ERROR(co_await source.Refresh());
   CO_ASSIGN_OR_RETURN(const auto leader, source.metadata()->GetLeader("name", "", 0));
   CO_ASSIGN_OR_RETURN(const auto fetched,
@@ -86,7 +86,7 @@ bool FuzzLink(Mutator& mutator) {
   v1::LinkLogin login;
   login.set_password("secret");
   if (mutator.Maybe()) login.set_sasl_mechanism("PLAIN");
-  link::SourceCluster source(record, login, network, executor);
+  link::SourceClient source(record, login, network, executor);
   Future<absl::Status> result = ReadSource(mutator, source);
   while (!result.is_ready()) CHECK(scheduler.RunOne()) << "the link would wait for ever";
   const absl::Status status = result.Take();

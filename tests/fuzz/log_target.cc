@@ -1,10 +1,10 @@
 #include <glog/logging.h>
 
 #include "broker/log/changes/log_loader.h"
+#include "broker/log/checkpoints/compaction_state.h"
+#include "broker/log/checkpoints/known_damage.h"
 #include "broker/log/segments/dump.h"
 #include "broker/log/segments/log_damage.h"
-#include "broker/log/small_files/compaction_state.h"
-#include "broker/log/small_files/known_damage.h"
 #include "common/base/fs/sim_file_system.h"
 #include "tests/fuzz/files.h"
 #include "tests/fuzz/records.h"

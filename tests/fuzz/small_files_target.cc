@@ -1,10 +1,10 @@
 #include <glog/logging.h>
 
 #include "broker/journal/kept_records.h"
-#include "broker/log/small_files/boot_file.h"
-#include "broker/log/small_files/clean_stop.h"
-#include "broker/log/small_files/offset_checkpoint.h"
-#include "broker/log/small_files/partition_file.h"
+#include "broker/log/checkpoints/boot_file.h"
+#include "broker/log/checkpoints/clean_stop.h"
+#include "broker/log/checkpoints/offset_checkpoint.h"
+#include "broker/log/checkpoints/partition_file.h"
 #include "common/base/fs/sim_file_system.h"
 #include "common/data/feature/release.h"
 #include "common/data/identity/identity.h"

@@ -1,11 +1,11 @@
 #include <glog/logging.h>
 
-#include "broker/tier/format/sealed_message.h"
-#include "broker/tier/metadata_backups.h"
-#include "broker/tier/root_search.h"
-#include "broker/tier/sweep.h"
-#include "broker/tier/testing/tier_world.h"
-#include "broker/tier/tier_reader.h"
+#include "broker/bucket/format/sealed_message.h"
+#include "broker/bucket/garbage_sweep.h"
+#include "broker/bucket/metadata_backups.h"
+#include "broker/bucket/root_search.h"
+#include "broker/bucket/testing/tier_world.h"
+#include "broker/bucket/tier_reader.h"
 #include "common/base/bytes/crc32c.h"
 #include "common/base/error/status_macros.h"
 #include "tests/fuzz/files.h"
@@ -14,16 +14,17 @@
 namespace conclave::fuzz {
 namespace {
 
-using tier::TierWorld;
+using bucket::TierWorld;
 
 // The manifest of this tier has pages, and the bucket has no garbage.
 struct SampleTier : TierWorld {
   SampleTier() {
     Fill(5);
-    CHECK(!Keys(tier::ObjectKind::kPage).empty());
-    CHECK(
-        Wait(tier::Sweep(client, owner).SweepPartition(manifest(), tier::Sweep::Scope::kAll)).ok());
-    CHECK(Wait(tier::StoreMetadataBackup(client, owner, LogIndex(1), {}, random)).ok());
+    CHECK(!Keys(bucket::ObjectKind::kPage).empty());
+    CHECK(Wait(bucket::GarbageSweep(client, owner)
+                   .SweepPartition(manifest(), bucket::GarbageSweep::Scope::kAll))
+              .ok());
+    CHECK(Wait(bucket::StoreMetadataBackup(client, owner, LogIndex(1), {}, random)).ok());
   }
 };
 
@@ -38,10 +39,10 @@ void ForgeChunk(Mutator& mutator, v1::TierChunk& chunk, std::string& object) {
 // Changes the message in `range` and one path below it, and corrects all sizes and checksums.
 template <class Part>
 void ForgePart(Mutator& mutator, TierWorld& world, v1::TierRange& range) {
-  const std::string key = tier::KeyOf(world.partition, range.object());
+  const std::string key = bucket::KeyOf(world.partition, range.object());
   std::string& object = world.store.objects().at(key);
   Part part;
-  CHECK(tier::Unseal(Buffer(object.substr(range.position())), key, part).ok());
+  CHECK(bucket::Unseal(Buffer(object.substr(range.position())), key, part).ok());
   if constexpr (std::is_same_v<Part, v1::TierIndex>) {
     if (mutator.Maybe()) ForgeChunk(mutator, mutator.Pick(*part.mutable_chunks()), object);
   } else {
@@ -51,7 +52,7 @@ void ForgePart(Mutator& mutator, TierWorld& world, v1::TierRange& range) {
   }
   for (int edits = 0; edits < 4 && mutator.Maybe(); ++edits) mutator.Edit(part);
   object = object.substr(0, range.position()) +
-           tier::Seal(part, key, ThisRelease().highest_level).value();
+           bucket::Seal(part, key, ThisRelease().highest_level).value();
   range.set_size(object.size() - range.position());
 }
 
@@ -63,8 +64,8 @@ void ForgeName(Mutator& mutator, Files& objects) {
 }
 
 // Reads the whole tier. If `expected` is not null, the tier must have its records.
-absl::Status ReadTier(TierWorld& world, const tier::SourceLog* expected) {
-  const tier::TierReader reader(world.manifest());
+absl::Status ReadTier(TierWorld& world, const bucket::SourceLog* expected) {
+  const bucket::TierReader reader(world.manifest());
   for (Offset from(world.pointer.log_start()); from.value() < world.pointer.end();) {
     ASSIGN_OR_RETURN(const auto found, world.Wait(reader.Read(from, 1'000)));
     const Offset to = found.read.next_offset;
@@ -78,24 +79,24 @@ absl::Status ReadTier(TierWorld& world, const tier::SourceLog* expected) {
 }
 
 absl::Status ChangeTier(Mutator& mutator, TierWorld& world, const SampleTier& sample) {
-  tier::TierWriter writer = world.NewWriter();
+  bucket::TierWriter writer = world.NewWriter();
   RETURN_IF_ERROR(world.Wait(writer.Prepare()));
   if (!mutator.Maybe())
     RETURN_IF_ERROR(
         world.Wait(writer.Append(sample.source.UploadFrom(Offset(sample.pointer.end()), 2))));
-  tier::Retention retention = {.log_start = Offset(static_cast<int64_t>(mutator.Below(256)))};
+  bucket::Retention retention = {.log_start = Offset(static_cast<int64_t>(mutator.Below(256)))};
   if (mutator.Maybe()) retention.kept_bytes = mutator.Below(10'000);
   RETURN_IF_ERROR(world.Wait(writer.Expire(retention)));
-  return world.Wait(tier::Sweep(world.client, world.owner)
-                        .SweepPartition(world.manifest(), tier::Sweep::Scope::kAll));
+  return world.Wait(bucket::GarbageSweep(world.client, world.owner)
+                        .SweepPartition(world.manifest(), bucket::GarbageSweep::Scope::kAll));
 }
 
 // Finds the tier without the metadata, as a restore does.
 absl::Status FindTier(TierWorld& world) {
   RETURN_IF_ERROR(world.Wait(bucket::FindOwner(world.client)).status());
-  RETURN_IF_ERROR(world.Wait(tier::LoadMetadataBackup(world.client)).status());
+  RETURN_IF_ERROR(world.Wait(bucket::LoadMetadataBackup(world.client)).status());
   ASSIGN_OR_RETURN(const auto found,
-                   world.Wait(tier::FindNewestRoot(world.client, world.partition)));
+                   world.Wait(bucket::FindNewestRoot(world.client, world.partition)));
   if (found) world.pointer = found->pointer;
   return absl::OkStatus();
 }
@@ -116,7 +117,7 @@ bool FuzzTier(Mutator& mutator) {
   if (is_forged) ForgePart<v1::TierRoot>(mutator, world, *world.pointer.mutable_root());
   absl::Status status = mutator.Maybe() ? absl::OkStatus() : FindTier(world);
   status.Update(ReadTier(world, is_forged ? nullptr : &sample.source));
-  const tier::TierReader reader(world.manifest());
+  const bucket::TierReader reader(world.manifest());
   status.Update(world.Wait(reader.FindMaxTimestamp()).status());
   status.Update(
       world.Wait(reader.FindTimestamp(mutator.Number(sample.clock.WallNow().unix_millis())))

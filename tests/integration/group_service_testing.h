@@ -62,7 +62,7 @@ class TestGroupService {
     for (auto& [id, link] : links_) link->Forget();
   }
   void NotifyTopicsChanged() {
-    std::vector<group::GroupCoordinator::TopicChange> changes;
+    std::vector<group::TopicChange> changes;
     std::vector<TopicId> deleted;
     for (auto it = known_topics_.begin(); it != known_topics_.end();) {
       const auto topic = world_.topics.find(it->first);
@@ -130,7 +130,7 @@ class TestGroupService {
           links_[id]->Start();
         });
     AddCall(broker, table, executor, group_methods::kCommitOffsets,
-            &group::GroupCoordinator::CommitOffsets,
+            &group::OffsetCommitHandler::CommitOffsets,
             [this](const v1::CommitOffsetsRequest& request) {
               ++commits_;
               return before_commit ? before_commit(request) : absl::OkStatus();
@@ -183,11 +183,10 @@ class TestGroupService {
     bool ended_ = false;
   };
 
-  template <class Request, class Response, class Before>
+  template <class Request, class Response, class Part, class Before>
   void AddCall(int broker, MethodTable& table, Executor& executor,
                const Method<Request, Response>& method,
-               void (group::GroupCoordinator::*call)(group::RequestId, const Request&, group::Now),
-               Before before) {
+               void (Part::*call)(group::RequestId, const Request&, group::Now), Before before) {
     table.Unary(method, executor,
                 [this, broker, call, before](const Request& request, RequestContext,
                                              Responder<Response> respond) {
@@ -200,7 +199,7 @@ class TestGroupService {
                     if (!reply.status.ok()) return (*shared)(reply.status);
                     (*shared)(std::get<Response>(std::move(reply.response)));
                   };
-                  (core_.get()->*call)(id, request, Now());
+                  (core_->part<Part>().*call)(id, request, Now());
                   Run();
                 });
   }

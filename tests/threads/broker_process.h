@@ -11,7 +11,7 @@
 
 #include "broker/partition/disk/sync_pool.h"
 #include "broker/server/broker_node.h"
-#include "broker/server/listeners/kafka_network.h"
+#include "broker/server/listeners/kafka_listener_pool.h"
 #include "common/base/error/error.h"
 #include "common/base/fs/sim_file_system.h"
 #include "tests/threads/controller_process.h"
@@ -108,7 +108,7 @@ class BrokerProcess {
   broker::SyncPool syncs_;
   std::unique_ptr<broker::BrokerNode> node_;
   std::optional<MethodTable> methods_;
-  std::optional<broker::KafkaNetwork> kafka_;
+  std::optional<broker::KafkaListenerPool> kafka_;
   v1::BrokerListener kafka_listener_;
   std::unique_ptr<Server> server_;
 };

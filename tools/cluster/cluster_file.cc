@@ -20,7 +20,7 @@ constexpr int kVersionWithPaths = 1;
 constexpr uint64_t kMaxFileBytes = 1 << 20;
 
 absl::Status Damaged(const std::string& path, const std::string& how) {
-  return MakeError(v1::STORAGE_ERROR, absl::StrCat(path, " is damaged: ", how));
+  return MakeError(v1::STORAGE_ERROR, path, " is damaged: ", how);
 }
 
 std::optional<ClusterFileNode> ParseName(const std::string& name) {
@@ -58,9 +58,8 @@ absl::StatusOr<ClusterFile> ReadClusterFile(FileSystem& fs, const std::string& d
     const Json json = Json::parse(text);
     const int version = json.at("version");
     if (version != kVersion && version != kVersionWithPaths) {
-      return MakeError(v1::UNSUPPORTED_VERSION,
-                       absl::StrCat(path, " has version ", version,
-                                    ", which a later version of conclave wrote; use that one"));
+      return MakeError(v1::UNSUPPORTED_VERSION, path, " has version ", version,
+                       ", which a later version of conclave wrote; use that one");
     }
     for (const Json& entry : json.at("nodes")) {
       const std::string name = entry.at("name");

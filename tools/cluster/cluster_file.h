@@ -34,7 +34,8 @@ struct ClusterFileNode {
 };
 
 struct ClusterFileConsole {
-  // The console gets its address at its first start, and keeps it.
+  // The address on which the web console listens. The console gets it at its first start, and keeps
+  // it.
   std::optional<Endpoint> listener = std::nullopt;
   // The process that was started last; it may have ended.
   ProcessId process = {};
@@ -48,10 +49,10 @@ struct ClusterFile {
 // Returns "controller-1" or "broker-2", which is also the name of the node's folder.
 std::string NodeName(NodeRole role, int32_t id);
 
-// Reads versions 1 and 2. NotFound if there is no file in `directory`; STORAGE_ERROR if it is
-// damaged; UNSUPPORTED_VERSION if a later version of Conclave wrote it.
+// Reads cluster.json in format version 1 or 2. NotFound if there is no file in `directory`;
+// STORAGE_ERROR if it is damaged; UNSUPPORTED_VERSION if a later version of Conclave wrote it.
 absl::StatusOr<ClusterFile> ReadClusterFile(FileSystem& fs, const std::string& directory);
-// Writes version 2.
+// Writes cluster.json in format version 2.
 absl::Status WriteClusterFile(FileSystem& fs, const std::string& directory,
                               const ClusterFile& file);
 

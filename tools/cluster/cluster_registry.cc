@@ -82,7 +82,7 @@ absl::StatusOr<bool> ClusterRegistry::Add(const std::string& cluster) const {
   std::error_code error;
   const std::filesystem::path path = std::filesystem::canonical(cluster, error);
   if (error) {
-    return MakeError(v1::STORAGE_ERROR, absl::StrCat("resolve ", cluster, ": ", error.message()));
+    return MakeError(v1::STORAGE_ERROR, "resolve ", cluster, ": ", error.message());
   }
   if (std::find(clusters.begin(), clusters.end(), path.string()) != clusters.end()) return false;
   clusters.push_back(path.string());

@@ -11,8 +11,9 @@
 
 namespace conclave::tools {
 
-// The directories of this user's local clusters, in one text file. A new cluster avoids the ports
-// of the others, which may be stopped, and copies of one cluster find each other (decision 0025).
+// The directories of this user's local clusters, in one text file. A new cluster uses the list to
+// avoid the ports of existing clusters, even stopped ones. Commands also use it to detect copies of
+// a cluster's directory (decision 0025).
 class ClusterRegistry {
  public:
   // Keeps its files in `directory`, which Lock() creates. `fs` must outlive this object.
@@ -25,7 +26,8 @@ class ClusterRegistry {
   // Returns the directories that still contain a cluster. Needs no lock.
   absl::StatusOr<std::vector<std::string>> List() const;
 
-  // Excludes other commands that create or register a cluster; waits for them up to 10 s.
+  // Takes a lock against other commands that create or register a cluster; waits for them up to 10
+  // s.
   absl::StatusOr<std::unique_ptr<FileLock>> Lock() const;
   // Adds the directory of a cluster, and drops entries whose cluster no longer exists. Returns true
   // if the directory was not listed before. The caller holds the lock.

@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "broker/log/small_files/boot_file.h"
+#include "broker/log/checkpoints/boot_file.h"
 #include "common/base/clock/system_clock.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
@@ -106,18 +106,15 @@ absl::Status RunsElsewhere(const std::string& dir, const std::string& other,
                            const std::string& pids) {
   std::error_code ignored;
   if (!std::filesystem::exists(other, ignored)) {
-    return MakeError(v1::INVALID_REQUEST,
-                     absl::StrCat("the nodes of the cluster in ", dir, " still run in ", other,
-                                  ", which was removed. Nothing was changed. End them with 'kill",
-                                  pids, "', then try again"));
+    return MakeError(v1::INVALID_REQUEST, "the nodes of the cluster in ", dir, " still run in ",
+                     other, ", which was removed. Nothing was changed. End them with 'kill", pids,
+                     "', then try again");
   }
-  return MakeError(
-      v1::INVALID_REQUEST,
-      absl::StrCat("the cluster in ", dir, " is a copy of the one in ", other,
+  return MakeError(v1::INVALID_REQUEST, "the cluster in ", dir, " is a copy of the one in ", other,
                    ", or the other way round, and that one is running (pids", pids,
                    "). Both have the same ports, so only one can run at a time. Nothing was "
                    "changed. Use the running one with --dir ",
-                   other, ", or stop it first: conclave cluster stop --dir ", other));
+                   other, ", or stop it first: conclave cluster stop --dir ", other);
 }
 
 std::string VotersText(const std::vector<LocalNode>& nodes, Random& random) {
@@ -160,11 +157,10 @@ std::string StoredClusterId(FileSystem& fs, const LocalNode& node) {
 absl::Status CheckNoSharedDirectory(const LocalNode& node, const LocalNode& theirs) {
   const auto shared = std::ranges::find_first_of(node.data_dirs, theirs.data_dirs, IsSameFile);
   if (shared == node.data_dirs.end()) return absl::OkStatus();
-  return MakeError(v1::INVALID_CONFIG,
-                   absl::StrCat(node.config_file, " and ", theirs.config_file,
-                                " have the same data directory, ", *shared,
-                                ", because one cluster is a copy of the other; copy that "
-                                "directory, too, and change its path in one of the files"));
+  return MakeError(v1::INVALID_CONFIG, node.config_file, " and ", theirs.config_file,
+                   " have the same data directory, ", *shared,
+                   ", because one cluster is a copy of the other; copy that "
+                   "directory, too, and change its path in one of the files");
 }
 
 // Before a node starts, waits until its address is free. Returns INVALID_REQUEST if the address is
@@ -173,9 +169,9 @@ absl::Status CheckListener(const LocalNode& node, const Clock& clock, MonotonicT
   // The node itself reports what is wrong with its configuration.
   if (!node.listener) return absl::OkStatus();
   if (node.listener->port == 0) {
-    return MakeError(v1::INVALID_CONFIG, absl::StrCat(node.config_file,
-                                                      " sets the listener to port 0; a node of a "
-                                                      "local cluster needs a port that stays"));
+    return MakeError(v1::INVALID_CONFIG, node.config_file,
+                     " sets the listener to port 0; a node of a "
+                     "local cluster needs a port that stays");
   }
   for (;;) {
     auto listening = Listen(*node.listener);
@@ -183,11 +179,10 @@ absl::Status CheckListener(const LocalNode& node, const Clock& clock, MonotonicT
     if (listening.ok() && node.kafka) listening = Listen(*node.kafka);
     if (listening.ok()) return absl::OkStatus();
     if (clock.Now() >= deadline) {
-      return MakeError(
-          v1::INVALID_REQUEST,
-          absl::StrCat(node.name, " cannot start: ", std::string(listening.status().message()),
+      return MakeError(v1::INVALID_REQUEST, node.name,
+                       " cannot start: ", std::string(listening.status().message()),
                        ". A cluster keeps its ports; a new one, started with another "
-                       "--dir, gets free ones"));
+                       "--dir, gets free ones");
     }
     poll(nullptr, 0, kPortPollMs);
   }
@@ -234,7 +229,7 @@ absl::StatusOr<LocalCluster> LocalCluster::Create(FileSystem& fs, const std::str
   cluster.console_ = LocalConsole(cluster.dir_, {});
   ASSIGN_OR_RETURN(const auto exists, fs.Exists(JoinPath(cluster.dir_, kClusterFileName)));
   if (exists) {
-    return MakeError(v1::INVALID_REQUEST, absl::StrCat("there is already a cluster in ", dir));
+    return MakeError(v1::INVALID_REQUEST, "there is already a cluster in ", dir);
   }
   // The lock is held until the new cluster is listed, so that two commands do not choose the same
   // ports. If the registry cannot be used, Register() reports why.
@@ -278,9 +273,8 @@ absl::Status LocalCluster::AddBroker(FileSystem& fs, const std::string& rack, Ra
                                   [](const LocalNode& node) { return node.listener.has_value(); });
   const auto cluster_id = ClusterId::Parse(cluster_id_);
   if (model == nodes_.rend() || !cluster_id) {
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat("the files of the nodes in ", dir_,
-                                  " cannot be read; 'conclave cluster start' shows the cause"));
+    return MakeError(v1::INVALID_CONFIG, "the files of the nodes in ", dir_,
+                     " cannot be read; 'conclave cluster start' shows the cause");
   }
   ASSIGN_OR_RETURN(const Protection protection, ProtectionOfNewNode());
   ASSIGN_OR_RETURN(const int32_t id, UnusedBrokerId(fs));
@@ -307,10 +301,9 @@ absl::Status LocalCluster::AddBroker(FileSystem& fs, const std::string& rack, Ra
 absl::StatusOr<Protection> LocalCluster::ProtectionOfNewNode() const {
   if (security().Exists()) return Protection::kSecure;
   if (std::ranges::any_of(nodes_, &LocalNode::has_tls)) {
-    return MakeError(v1::INVALID_REQUEST,
-                     absl::StrCat("the cluster in ", dir_,
-                                  " was not created with --secure, so this command cannot issue a "
-                                  "certificate. Add the broker as docs/operations.md describes"));
+    return MakeError(v1::INVALID_REQUEST, "the cluster in ", dir_,
+                     " was not created with --secure, so this command cannot issue a "
+                     "certificate. Add the broker as docs/operations.md describes");
   }
   return std::ranges::any_of(nodes_, &LocalNode::is_insecure) ? Protection::kInsecure
                                                               : Protection::kLoopback;

@@ -26,48 +26,48 @@ namespace conclave::tools {
 // while the nodes run.
 //
 // A copy of the directory has the same cluster id, node ids and ports as the original. Therefore at
-// most one of them can run; Load() refuses the others meanwhile (decision 0025).
+// most one of them can run; Load() refuses a copy while another copy runs (decision 0025).
 class LocalCluster {
  public:
   // The nodes of a new cluster listen on this host unless the user chooses another one.
   static constexpr char kDefaultHost[] = "127.0.0.1";
 
-  // Excludes other commands that start or stop nodes of this cluster. Creates the directory if it
-  // does not exist.
+  // Takes a lock against other commands that start or stop nodes of this cluster. Creates the
+  // directory if it does not exist.
   static absl::StatusOr<std::unique_ptr<FileLock>> Lock(FileSystem& fs, const std::string& dir);
 
   // Creates and formats a new cluster whose nodes listen on `host`, an IPv4 address of this
   // machine. A node gets its usual port, or another one if that is in use or belongs to another
   // local cluster of this user, running or not. Each broker gets `data_dirs` data directories. Only
   // new nodes are formatted: a directory that is empty later may be a disk that is not mounted.
-  // The brokers get the racks rack-1 to rack-`racks` in turn, or none if `racks` is 0.
+  // The brokers get the racks rack-1 to rack-`racks` round-robin, or none if `racks` is 0.
   // INVALID_REQUEST if `dir` already contains a cluster.
   static absl::StatusOr<LocalCluster> Create(FileSystem& fs, const std::string& dir,
                                              const std::string& host, int controllers, int brokers,
                                              Random& random,
                                              Protection protection = Protection::kLoopback,
                                              int data_dirs = 1, int racks = 0);
-  // NotFound if there is no cluster in `dir`. INVALID_REQUEST, naming the other directory, if
-  // another copy of this cluster is running.
+  // Loads the local cluster from its directory. NotFound if there is no cluster in `dir`.
+  // INVALID_REQUEST, naming the other directory, if another copy of this cluster is running.
   static absl::StatusOr<LocalCluster> Load(FileSystem& fs, const std::string& dir);
 
   // Adds and formats a broker like the existing ones, with an id that the cluster has never used.
   // If `rack` is empty, the broker gets the rack with the fewest brokers, if there are racks. The
   // broker becomes the last of nodes(), and is not started. Pointers to nodes become invalid.
   absl::Status AddBroker(FileSystem& fs, const std::string& rack, Random& random);
-  // Moves the brokers that a decommission has removed from nodes() to decommissioned(). Load() has
-  // done this already. Pointers to nodes become invalid.
+  // Moves decommissioned brokers from nodes() to decommissioned(). Load() has done this already.
+  // Pointers to nodes become invalid.
   void LeaveOutDecommissioned();
 
   const std::string& dir() const { return dir_; }
-  // Empty if no node's data directory can be read.
+  // The id of the cluster; empty if no node's data directory can be read.
   const std::string& cluster_id() const { return cluster_id_; }
   LocalSecurity security() const { return LocalSecurity(dir_); }
   LocalConsole& console() { return console_; }
   const LocalConsole& console() const { return console_; }
   std::vector<LocalNode>& nodes() { return nodes_; }
   const std::vector<LocalNode>& nodes() const { return nodes_; }
-  // These brokers stay in cluster.json, so that no new broker gets one of their ids.
+  // Decommissioned brokers stay in cluster.json, so that no new broker gets one of their ids.
   const std::vector<LocalNode>& decommissioned() const { return decommissioned_; }
   LocalNode* Find(const std::string& name);
   // Returns the endpoints of the nodes of a role, in order of id.
@@ -78,11 +78,11 @@ class LocalCluster {
   std::string Bootstrap() const;
   // "host:port,host:port" of the Kafka listeners; empty if there are none.
   std::string KafkaBootstrap() const;
-  // The directories of other, stopped copies of this cluster. Known only if no node of this cluster
-  // runs.
+  // The paths of copies of this cluster's directory whose nodes are stopped. The list is filled
+  // only if no node of this cluster runs.
   const std::vector<std::string>& copies() const { return copies_; }
 
-  // The port that a new cluster gives the node if it is free.
+  // Returns the node's default port. A new cluster uses that port if it is free.
   static int UsualPort(const LocalNode& node);
   // Checks before a start that these nodes can have their ports and that no other copy of the
   // cluster uses their data directories. Skips nodes that run.
@@ -106,7 +106,7 @@ class LocalCluster {
   void MarkStopping(FileSystem& fs, const std::vector<LocalNode*>& nodes);
 
  private:
-  // Reads the files of a cluster without checking for other copies.
+  // Reads the files of a cluster without checking whether a copy of its directory is running.
   static absl::StatusOr<LocalCluster> Read(FileSystem& fs, const std::string& dir);
   static std::set<uint16_t> PortsOfOtherClusters(FileSystem& fs, const ClusterRegistry& registry,
                                                  const std::string& host);

@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <set>
 
-#include "broker/log/small_files/boot_file.h"
+#include "broker/log/checkpoints/boot_file.h"
 #include "common/base/error/error.h"
 #include "common/base/fs/posix_file_system.h"
 #include "common/data/config/endpoint.h"

@@ -59,10 +59,9 @@ absl::Status LocalConsole::WriteFiles(FileSystem& fs, const std::string& bootstr
 absl::Status LocalConsole::Launch(const std::string& program) {
   // Without this check, WaitUntilServing() could get its answer from the other program.
   if (const absl::Status free = Listen(*stored_.listener).status(); !free.ok()) {
-    return MakeError(
-        v1::INVALID_REQUEST,
-        absl::StrCat(free.message(), ". Free the port, or change the console's listener in ",
-                     JoinPath(cluster_, kClusterFileName)));
+    return MakeError(v1::INVALID_REQUEST, free.message(),
+                     ". Free the port, or change the console's listener in ",
+                     JoinPath(cluster_, kClusterFileName));
   }
   ASSIGN_OR_RETURN(stored_.process,
                    StartDetached({program, "--client-config", JoinPath(kFolder, kConfigFile),
@@ -76,14 +75,12 @@ absl::Status LocalConsole::WaitUntilServing(FileSystem& fs, Duration timeout) co
   const MonotonicTime deadline = clock.Now() + timeout;
   while (!AnswersLivez(*stored_.listener, kProbeTimeout)) {
     if (WaitUntilGone(stored_.process, kProbeInterval)) {
-      return MakeError(v1::NOT_READY,
-                       absl::StrCat("its process has ended: ", LastLogMessage(fs, log_file()),
-                                    ". Its log is ", log_file()));
+      return MakeError(v1::NOT_READY, "its process has ended: ", LastLogMessage(fs, log_file()),
+                       ". Its log is ", log_file());
     }
     if (clock.Now() >= deadline) {
-      return MakeError(v1::REQUEST_TIMED_OUT,
-                       absl::StrCat("it has not answered at ", Url(), " within ",
-                                    timeout.milliseconds() / 1000, " s. Its log is ", log_file()));
+      return MakeError(v1::REQUEST_TIMED_OUT, "it has not answered at ", Url(), " within ",
+                       timeout.milliseconds() / 1000, " s. Its log is ", log_file());
     }
   }
   return absl::OkStatus();
@@ -91,9 +88,8 @@ absl::Status LocalConsole::WaitUntilServing(FileSystem& fs, Duration timeout) co
 
 absl::Status LocalConsole::Stop() {
   if (!IsRunning() || EndProcess(stored_.process, kStopGrace)) return absl::OkStatus();
-  return MakeError(v1::INVALID_REQUEST,
-                   absl::StrCat("cannot stop the web console (pid ", stored_.process.pid,
-                                "). Run this command as the user who started the cluster"));
+  return MakeError(v1::INVALID_REQUEST, "cannot stop the web console (pid ", stored_.process.pid,
+                   "). Run this command as the user who started the cluster");
 }
 
 }  // namespace conclave::tools

@@ -20,8 +20,8 @@ class LocalConsole {
   static constexpr uint16_t kUsualPort = 7500;
 
   LocalConsole() = default;
-  // `cluster` is the directory of the cluster, as an absolute path. Forgets the process in `stored`
-  // if it belongs to a copy of that directory, or if another program has got its pid.
+  // `cluster` is the directory of the cluster, as an absolute path. The process in `stored` is
+  // ignored if it was started from a copy of that directory, or if its pid was reused.
   LocalConsole(std::string cluster, ClusterFileConsole stored);
 
   // Returns the entry for cluster.json.

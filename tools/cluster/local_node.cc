@@ -128,11 +128,11 @@ absl::Status ReplaceFormerDataDir(FileSystem& fs, LocalNode& node) {
     text.replace(at, former.size(), absl::StrCat("\"", kDataFolder, "\""));
     RETURN_IF_ERROR(WriteFileAtomically(fs, node.config_file, text));
   } else if (node.former_data_dir != node.data_dirs.front()) {
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat(node.config_file, " sets data.dir to ", node.former_data_dir,
-                                  ", where the data was before the cluster was moved or copied; "
-                                  "change it to \"",
-                                  kDataFolder, "\""));
+    return MakeError(v1::INVALID_CONFIG, node.config_file, " sets data.dir to ",
+                     node.former_data_dir,
+                     ", where the data was before the cluster was moved or copied; "
+                     "change it to \"",
+                     kDataFolder, "\"");
   }
   node.former_data_dir.clear();
   return absl::OkStatus();

@@ -17,11 +17,11 @@ namespace conclave::tools {
 
 // How the nodes of a new local cluster are protected.
 enum class Protection {
-  // They have no certificates, so they can listen only on loopback.
+  // The nodes have no certificates, so they can listen only on loopback.
   kLoopback,
-  // They have `security.insecure=true`.
+  // The nodes have `security.insecure=true`.
   kInsecure,
-  // They have certificates in kTlsFolder, and need a login.
+  // The nodes have certificates in kTlsFolder, and clients must authenticate.
   kSecure,
 };
 
@@ -38,10 +38,10 @@ struct LocalNode {
   std::string folder;
   std::string config_file;
   std::string log_file;
-  // Never empty. Only a broker can have more than one.
+  // The node's data directories; never empty. Only a broker can have more than one.
   std::vector<std::string> data_dirs;
-  // nullopt if the configuration file cannot be read; the node itself reports the cause when it is
-  // started.
+  // The address on which the node listens. It is nullopt if the configuration file cannot be read;
+  // the node itself reports the cause when it is started.
   std::optional<Endpoint> listener;
   // The address of /metrics; nullopt if the configuration file does not set it.
   std::optional<Endpoint> http;
@@ -52,7 +52,7 @@ struct LocalNode {
   std::optional<Endpoint> kafka_advertised;
   // True if the configuration file sets tls.dir.
   bool has_tls = false;
-  // The file with the authorities that the node trusts. It exists only if the node has TLS.
+  // The file with the CA certificates that the node trusts. It exists only if the node has TLS.
   std::string ca_file;
   // True if the configuration file sets security.insecure to true.
   bool is_insecure = false;
@@ -64,7 +64,8 @@ struct LocalNode {
   ProcessId process;
   // True if a command has asked this process to stop.
   bool stopping = false;
-  // See ClusterFileNode. Not empty as long as the configuration file contains it.
+  // The absolute path of the data directory that earlier versions wrote to the configuration file;
+  // empty once the file no longer contains that path.
   std::string former_data_dir;
 
   // Returns the host:port that programs on this machine connect to; empty without a listener.

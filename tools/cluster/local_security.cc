@@ -20,8 +20,7 @@ namespace conclave::tools {
 namespace {
 
 absl::Status CannotChange(const std::string& path) {
-  return MakeError(v1::STORAGE_ERROR,
-                   absl::StrCat("cannot change ", path, ": ", std::strerror(errno)));
+  return MakeError(v1::STORAGE_ERROR, "cannot change ", path, ": ", std::strerror(errno));
 }
 
 absl::Status ReplacePrivateFile(const std::string& path, const std::string& text) {

@@ -14,8 +14,8 @@
 
 namespace conclave::tools {
 
-// The authority and the credentials of a local cluster that was created with --secure. They are in
-// the folder `security` of the cluster's directory, which only its owner can enter.
+// The certificate authority and the credentials of a local cluster that was created with --secure.
+// They are in the folder `security` of the cluster's directory, which only its owner can enter.
 class LocalSecurity {
  public:
   static constexpr char kAdminUser[] = "admin";
@@ -25,18 +25,20 @@ class LocalSecurity {
 
   // Returns true if the cluster was created with --secure.
   bool Exists() const;
-  // Creates the authority, the certificates of the nodes and of the administrator, and the
+  // Creates the CA, the certificates of the nodes and of the administrator, and the
   // password of the user `admin`.
   absl::Status Create(ClusterId cluster_id, const std::vector<LocalNode>& nodes) const;
   // Creates the certificate of a node that is added later.
   absl::Status AddNode(const LocalNode& node) const;
 
-  // Returns true until MarkAdminCreated(), so that an interrupted first start is completed later.
+  // Returns true if the user `admin` must still be created. It stays true until MarkAdminCreated(),
+  // even if the first start is interrupted.
   bool MustCreateAdmin() const;
   absl::Status MarkAdminCreated() const;
 
-  // Writes the three files for clients. The two for Kafka's tools contain the path of the cluster,
-  // so each start writes them again. The arguments are lists of host:port.
+  // Writes client.toml, kafka.properties and kcat.conf. The last two contain the path of the
+  // cluster's directory, which may be moved, so each start writes them again. The arguments are
+  // lists of host:port.
   absl::Status WriteClientFiles(const std::string& bootstrap,
                                 const std::string& kafka_bootstrap) const;
 

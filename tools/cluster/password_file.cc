@@ -1,7 +1,6 @@
 #include "tools/cluster/password_file.h"
 
 #include "absl/strings/escaping.h"
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/network/tls/pem_file.h"
@@ -11,8 +10,8 @@ namespace conclave::tools {
 
 absl::StatusOr<std::string> CreatePasswordFile(const std::string& path) {
   if (FileExists(path)) {
-    return MakeError(v1::INVALID_REQUEST,
-                     absl::StrCat(path, " exists already; name a new file for the password"));
+    return MakeError(v1::INVALID_REQUEST, path,
+                     " exists already; name a new file for the password");
   }
   // Hexadecimal digits need no quoting in any configuration file.
   std::string password = absl::BytesToHexString(security::SecretRandomBytes(16));

@@ -62,7 +62,7 @@ uint64_t DiskBytesOf(pid_t pid) {
 }
 
 absl::Status SystemError(const std::string& doing, int error) {
-  return MakeError(v1::UNKNOWN_SERVER_ERROR, absl::StrCat(doing, ": ", std::strerror(error)));
+  return MakeError(v1::UNKNOWN_SERVER_ERROR, doing, ": ", std::strerror(error));
 }
 
 // Runs the program in the child process. Returns only after an error, with errno set.

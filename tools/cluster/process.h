@@ -17,7 +17,7 @@ namespace conclave::tools {
 // Identifies a process permanently. The kernel reuses pids, but not with the same start time.
 struct ProcessId {
   pid_t pid = 0;
-  // In clock ticks since the machine booted (proc(5), starttime).
+  // The start time of the process, in clock ticks since the machine booted (proc(5), starttime).
   uint64_t start_time = 0;
 };
 
@@ -49,8 +49,8 @@ bool WaitUntilGone(const ProcessId& process, Duration timeout);
 // ended after another `grace`, or if this user may not send signals to it.
 bool EndProcess(const ProcessId& process, Duration grace);
 
-// Waits until the process has ended, for as long as it uses a disk. Returns false if it has not
-// ended and has neither read from a disk nor written to one for `longest_pause`.
+// Waits until the process has ended. Gives up and returns false if the process does no disk I/O for
+// `longest_pause`.
 bool WaitWhileUsingDisk(const ProcessId& process, Duration longest_pause);
 
 }  // namespace conclave::tools

@@ -5,7 +5,6 @@
 
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 
@@ -30,10 +29,8 @@ absl::StatusOr<std::string> FindProgram(FileSystem& fs, const std::string& name,
     if (exists.ok() && *exists) return place;
   }
   return MakeError(
-      v1::INVALID_REQUEST,
-      absl::StrCat(
-          "cannot find the program ", name, " in ", here,
-          ". Install the package conclave-server, or build everything with 'bazel build //...'"));
+      v1::INVALID_REQUEST, "cannot find the program ", name, " in ", here,
+      ". Install the package conclave-server, or build everything with 'bazel build //...'");
 }
 
 }  // namespace

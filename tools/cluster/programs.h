@@ -18,8 +18,8 @@ struct ProgramPaths {
 // error lists the places that were checked.
 absl::StatusOr<ProgramPaths> FindPrograms(FileSystem& fs);
 
-// Finds the program `conclave` in the same way. /proc/self/exe does not name it in the archive,
-// whose programs start through a loader.
+// Returns the path of the program `conclave`, searching like FindPrograms(). /proc/self/exe is not
+// that path in the release archive, where it names the dynamic loader.
 absl::StatusOr<std::string> FindCommandProgram(FileSystem& fs);
 
 }  // namespace conclave::tools

@@ -83,9 +83,8 @@ using Check = std::function<std::optional<Missing>(Prober&)>;
 absl::Status CheckProcesses(FileSystem& fs, const std::vector<const LocalNode*>& nodes) {
   for (const LocalNode* node : nodes) {
     if (StateOf(node->process) != ProcessState::kGone || node->IsDecommissioned()) continue;
-    return MakeError(v1::NOT_READY,
-                     absl::StrCat(node->name, " has ended: ", LastLogMessage(fs, node->log_file),
-                                  " (the whole log is in ", node->log_file, ")"));
+    return MakeError(v1::NOT_READY, node->name, " has ended: ", LastLogMessage(fs, node->log_file),
+                     " (the whole log is in ", node->log_file, ")");
   }
   return absl::OkStatus();
 }
@@ -302,12 +301,11 @@ absl::Status CheckClusterId(const LocalCluster& cluster, const ClientSecurity& l
     for (auto& [node, answer] : asked) {
       const auto response = answer.get();
       if (!response.ok() || ClusterIdText(response->cluster_id()) == cluster.cluster_id()) continue;
-      status =
-          MakeError(v1::INCONSISTENT_CLUSTER_ID,
-                    absl::StrCat(node->name, " ", NotOurs(cluster, *node, response->cluster_id()),
-                                 "; nothing was changed. Choose the cluster with --bootstrap, or "
-                                 "restart the local one. If its controllers were formatted again, "
-                                 "see 'The quorum is lost' in docs/emergencies.md instead"));
+      status = MakeError(v1::INCONSISTENT_CLUSTER_ID, node->name, " ",
+                         NotOurs(cluster, *node, response->cluster_id()),
+                         "; nothing was changed. Choose the cluster with --bootstrap, or "
+                         "restart the local one. If its controllers were formatted again, "
+                         "see 'The quorum is lost' in docs/emergencies.md instead");
     }
   };
   check(brokers);

@@ -10,7 +10,7 @@ namespace conclave::tools {
 // Returns true if both paths lead to the same file or directory.
 inline bool IsSameFile(const std::string& a, const std::string& b) {
   // Compares devices and inodes, so symbolic links and other mounts of a directory make no
-  // difference. A path that does not exist is no error, but a difference.
+  // difference. If a path does not exist, the result is false.
   std::error_code ignored;
   return std::filesystem::equivalent(a, b, ignored);
 }

@@ -11,12 +11,13 @@ namespace conclave::tools {
 class FieldFilter {
  public:
   // `condition` is "PATH=VALUE", or "PATH" for a field that exists and is not null. PATH has the
-  // names of nested fields with dots between them, such as "customer.city". It passes through
-  // arrays, of which one element must match. VALUE is a string without its quotes, a number, true,
+  // names of nested fields with dots between them, such as "customer.city". If PATH reaches an
+  // array, at least one element must match. VALUE is a string without its quotes, a number, true,
   // false or null.
   explicit FieldFilter(const std::string& condition);
 
-  // Returns false for a text that is not JSON. Any bytes are safe.
+  // Returns true if `json` meets the condition. Returns false for a text that is not JSON. It is
+  // safe to pass untrusted input.
   bool Matches(std::string_view json) const;
 
  private:

@@ -42,7 +42,7 @@ class GroupProgress {
   // Adds the partitions that the members of the group own.
   void AddAssigned(const v1::GroupDescription& group);
   // Adds the log bounds of all partitions of topic_ids(), including partitions without a committed
-  // offset. Call it after the other two methods.
+  // offset. Call it after AddCommitted() and AddAssigned().
   void AddLogBounds(const Topics& topics);
 
   // The id of each topic that the group reads, by name.
@@ -53,7 +53,7 @@ class GroupProgress {
   }
   // The number of partitions with a committed offset.
   int committed() const;
-  // The sum over the partitions whose lag is known; nullopt if it is known for none.
+  // The total lag of the partitions whose lag is known; nullopt if no partition's lag is known.
   std::optional<int64_t> lag() const;
   // The lag as text. It begins with ">=" if the lag of some partitions is unknown, and is "-" if it
   // is known for none. It begins with "<=" if it counts offsets of compacted topics, and with "~"

@@ -46,7 +46,7 @@ class RecordFilter {
   std::optional<std::string> key_;
   std::vector<Header> headers_;
   std::vector<FieldFilter> fields_;
-  // In lower case.
+  // The search text from RequireText(), in lower case.
   std::string text_;
 };
 

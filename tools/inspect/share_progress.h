@@ -20,8 +20,8 @@ class ShareProgress {
 
   // The partitions are sorted by topic and index.
   const std::vector<v1::SharePartitionDescription>& partitions() const { return partitions_; }
-  // Has the sums of all numbers, the greatest age, and the first problem with dead letters. It has
-  // an error if no leader has answered.
+  // Aggregates all partitions: the sum of each count, the greatest age, and the first dead-letter
+  // problem. The result has an error if no leader has answered.
   const v1::SharePartitionDescription& sum() const { return sum_; }
   // Returns true if the sums lack a partition whose leader has not answered.
   bool is_partial() const { return silent_ > 0; }

@@ -15,11 +15,11 @@ DELETION = re.compile(
 MECHANISMS = (
     # Replica names the reasons for what the log does, and for what a follower asks of it.
     "broker/log/", "broker/partition/replica/pending_truncation.h", "broker/replication/follower_replica.cc",
-    "Replica::MoveLogStart",
+    "LogTrimmer::Resume",
     # The callers of these name the reasons.
-    "broker/partition/disk/data_directory.cc", "Sweep::Delete",
+    "broker/partition/disk/data_directory.cc", "GarbageSweep::Delete",
     # The journal drops only what the segments have, and backups of the metadata have no records.
-    "broker/journal/", "broker/tier/metadata_backups.cc",
+    "broker/journal/", "broker/bucket/metadata_backups.cc",
 )
 
 

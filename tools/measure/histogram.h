@@ -28,7 +28,7 @@ class Histogram {
   uint64_t max() const { return max_; }
   double Mean() const;
   // Returns the smallest value that is at least as great as `percent` percent of all values. The
-  // result may be up to 0.1% too great, but never exceeds max(). Never greater than max(); 0 if the
+  // result may be up to 0.1% too great, but never exceeds max(). Returns 0 if the
   // histogram is empty. `percent` is from 0 to 100.
   uint64_t Percentile(double percent) const;
 

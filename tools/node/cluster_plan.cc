@@ -28,11 +28,10 @@ absl::StatusOr<PlannedNode> PlanNode(NodeRole role, size_t index, std::string te
   const auto grpc = ParseEndpoint(text);
   if (!grpc.ok() || IsWildcard(*grpc) || grpc->port == 0 ||
       grpc->port > UINT16_MAX - (is_broker ? kDistanceOfKafka : kDistanceOfHttp)) {
-    return MakeError(
-        v1::INVALID_REQUEST,
-        absl::StrCat("\"", given, "\" cannot be the address of a ", RoleName(role),
+    return MakeError(v1::INVALID_REQUEST, "\"", given, "\" cannot be the address of a ",
+                     RoleName(role),
                      ". Write the host name or the IP address at which other "
-                     "machines reach it, and optionally a port up to 64535, as in m1:7400"));
+                     "machines reach it, and optionally a port up to 64535, as in m1:7400");
   }
   const auto at = [&](int port) { return Endpoint{grpc->host, static_cast<uint16_t>(port)}; };
   PlannedNode node{role, static_cast<int32_t>(index + 1), *grpc, at(grpc->port + kDistanceOfHttp),
@@ -49,9 +48,8 @@ absl::Status CheckDistinctPorts(const std::vector<PlannedNode>& nodes) {
       if (!address) continue;
       const auto [owner, is_free] = owners.emplace(ToString(*address), node.name());
       if (is_free) continue;
-      return MakeError(v1::INVALID_REQUEST,
-                       absl::StrCat(owner->second, " and ", node.name(), " would both use ",
-                                    owner->first, ". Give one of them another host or port"));
+      return MakeError(v1::INVALID_REQUEST, owner->second, " and ", node.name(), " would both use ",
+                       owner->first, ". Give one of them another host or port");
     }
   }
   return absl::OkStatus();

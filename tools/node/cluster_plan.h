@@ -14,22 +14,23 @@ namespace conclave::tools {
 
 // A node of a cluster that does not exist yet, with the addresses at which others will reach it.
 struct PlannedNode {
-  // Such as "broker-1".
+  // Returns the node's name, such as "broker-1".
   std::string name() const;
 
   NodeRole role = NodeRole::kBroker;
   int32_t id = 0;
   Endpoint grpc;
   Endpoint http;
-  // Only brokers have it.
+  // The address of the Kafka listener; nullopt for a controller.
   std::optional<Endpoint> kafka;
 };
 
 // The nodes of a new cluster on several machines: first the controllers, then the brokers.
 class ClusterPlan {
  public:
-  // Each item is a host, or host:port with the port for gRPC. The nodes of each role get the ids 1,
-  // 2, and so on. Returns INVALID_REQUEST if an item is malformed, or if two nodes need one port.
+  // Plans a cluster from the addresses of its nodes. Each item is a host, or host:port with the
+  // port for gRPC. The nodes of each role get the ids 1, 2, and so on. Returns INVALID_REQUEST if
+  // an item is malformed, or if two nodes need one port.
   static absl::StatusOr<ClusterPlan> Create(const std::vector<std::string>& controllers,
                                             const std::vector<std::string>& brokers);
 

@@ -40,8 +40,7 @@ absl::StatusOr<NodeFiles> FindRoleById(const std::string& file,
                                        const std::vector<std::string>& environment) {
   std::ifstream text(file);
   if (!text.is_open()) {
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat("cannot read ", file, ": ", std::strerror(errno)));
+    return MakeError(v1::INVALID_CONFIG, "cannot read ", file, ": ", std::strerror(errno));
   }
   const std::set<std::string> keys = KeysOf(text);
   const auto has_variable = [&](const std::string& prefix) {
@@ -52,10 +51,9 @@ absl::StatusOr<NodeFiles> FindRoleById(const std::string& file,
   const bool is_broker = keys.contains("broker.id") || has_variable("CONCLAVE_SET_BROKER_ID=");
   const bool is_controller = keys.contains("node.id") || has_variable("CONCLAVE_SET_NODE_ID=");
   if (is_broker == is_controller) {
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat("the role of the node in ", file,
-                                  " is unknown. Set either broker.id for a broker, or node.id for "
-                                  "a controller"));
+    return MakeError(v1::INVALID_CONFIG, "the role of the node in ", file,
+                     " is unknown. Set either broker.id for a broker, or node.id for "
+                     "a controller");
   }
   NodeFiles node;
   node.role = is_broker ? NodeRole::kBroker : NodeRole::kController;
@@ -74,8 +72,7 @@ absl::StatusOr<NodeFiles> FindConfigFile(const std::filesystem::path& path,
       found.emplace_back().role = role;
       found.back().config_file = file.string();
     } else if (error == std::errc::permission_denied) {
-      return MakeError(v1::INVALID_CONFIG,
-                       absl::StrCat("cannot read ", path.string(), ": ", error.message()));
+      return MakeError(v1::INVALID_CONFIG, "cannot read ", path.string(), ": ", error.message());
     }
   }
   if (found.size() == 1) return found.front();

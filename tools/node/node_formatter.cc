@@ -28,11 +28,9 @@ absl::StatusOr<std::vector<std::string>> NodeFormatter::Format(bool replaces_los
     if (!replaces_lost_disk) {
       RETURN_IF_ERROR(CheckIsNew(request.initial_voters));
     } else if (!request.initial_voters.empty()) {
-      return MakeError(
-          v1::INVALID_REQUEST,
-          absl::StrCat(node_.voters_file,
+      return MakeError(v1::INVALID_REQUEST, node_.voters_file,
                        " says that this controller is new. Nothing was formatted. If it has run "
-                       "before, delete that file. Otherwise leave out --replace-lost-disk"));
+                       "before, delete that file. Otherwise leave out --replace-lost-disk");
     }
     for (const std::string& directory : empty) {
       request.directory = directory;
@@ -45,20 +43,18 @@ absl::StatusOr<std::vector<std::string>> NodeFormatter::Format(bool replaces_los
 
 absl::StatusOr<ClusterId> NodeFormatter::ClusterOfCertificate() const {
   if (node_.security.tls_dir.empty()) {
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat(node_.config_file,
-                                  " has no tls.dir, so the id of the cluster is unknown. Format "
-                                  "this node with 'conclave storage format'"));
+    return MakeError(v1::INVALID_CONFIG, node_.config_file,
+                     " has no tls.dir, so the id of the cluster is unknown. Format "
+                     "this node with 'conclave storage format'");
   }
   const std::string file = TlsPaths::InDirectory(node_.security.tls_dir).cert_file;
   ASSIGN_OR_RETURN(const auto chain, Certificate::ReadAll(file));
   const CertificateNames names = chain.front().names();
   if (names.node && names.node->role == node_.role && names.node->id == node_.id)
     return names.node->cluster_id;
-  return MakeError(
-      v1::INVALID_CONFIG,
-      absl::StrCat(file, " is the certificate of ", names.ToString(), ", but ", node_.config_file,
-                   " is for ", RoleName(node_.role), " ", node_.id, ". Nothing was formatted"));
+  return MakeError(v1::INVALID_CONFIG, file, " is the certificate of ", names.ToString(), ", but ",
+                   node_.config_file, " is for ", RoleName(node_.role), " ", node_.id,
+                   ". Nothing was formatted");
 }
 
 absl::StatusOr<std::string> NodeFormatter::ReadInitialVoters() const {
@@ -78,16 +74,13 @@ absl::Status NodeFormatter::CheckIsNew(const std::string& voters) const {
   if (node_.role == NodeRole::kController) {
     if (!voters.empty()) return absl::OkStatus();
     return MakeError(
-        v1::INVALID_REQUEST,
-        absl::StrCat(missing, "it is not new: a new one has the file ", node_.voters_file, advice,
-                     ", start the controller, and run 'conclave quorum replace-voter ", node_.id,
-                     "'"));
+        v1::INVALID_REQUEST, missing, "it is not new: a new one has the file ", node_.voters_file,
+        advice, ", start the controller, and run 'conclave quorum replace-voter ", node_.id, "'");
   }
   ASSIGN_OR_RETURN(const bool is_registered, is_registered_());
   if (!is_registered) return absl::OkStatus();
-  return MakeError(v1::INVALID_REQUEST,
-                   absl::StrCat(missing, "the cluster knows this broker already", advice,
-                                "; the broker then copies its records from the others"));
+  return MakeError(v1::INVALID_REQUEST, missing, "the cluster knows this broker already", advice,
+                   "; the broker then copies its records from the others");
 }
 
 absl::Status NodeFormatter::RemoveInitialVoters() {
@@ -95,12 +88,10 @@ absl::Status NodeFormatter::RemoveInitialVoters() {
   if (voters.empty()) return absl::OkStatus();
   const absl::Status removed = fs_.RemoveFile(node_.voters_file);
   if (removed.ok()) return fs_.SyncDirectory(ParentPath(node_.voters_file));
-  return MakeError(
-      v1::STORAGE_ERROR,
-      absl::StrCat("the controller is formatted, but ", node_.voters_file,
+  return MakeError(v1::STORAGE_ERROR, "the controller is formatted, but ", node_.voters_file,
                    " cannot be deleted. With that file, the controller would found a second quorum "
                    "after the loss of its disk. Delete it, and repeat the command (",
-                   removed.message(), ")"));
+                   removed.message(), ")");
 }
 
 }  // namespace conclave::tools

@@ -14,8 +14,8 @@
 
 namespace conclave::tools {
 
-// Formats the data directories of a node if the node is new. It is safe to run before each start:
-// an empty directory of a node that has run before may be a disk that is not mounted, so it is
+// Formats the data directories of a node if the node is new. It is safe to run before each start.
+// If the node has run before, an empty directory may be an unmounted disk. Such a directory is
 // formatted only if the operator asks for that (decision 0054).
 class NodeFormatter {
  public:
@@ -26,15 +26,17 @@ class NodeFormatter {
   NodeFormatter(FileSystem& fs, const NodeFiles& node, IsRegistered is_registered, Random& random)
       : fs_(fs), node_(node), is_registered_(std::move(is_registered)), random_(random) {}
 
-  // Returns the directories that it has formatted; none if the node has a formatted one. Returns
-  // INVALID_REQUEST if all directories are empty although the node is not new. With
-  // `replaces_lost_disk`, it formats every empty directory; a controller then becomes an observer.
-  // Returns STORAGE_ERROR if it cannot delete the file with the initial voters afterwards.
+  // Returns the directories that it has formatted; none if the node already has a formatted
+  // directory. Returns INVALID_REQUEST if all directories are empty although the node is not new.
+  // With `replaces_lost_disk`, it formats every empty directory; a controller then becomes an
+  // observer. Returns STORAGE_ERROR if it cannot delete the file with the initial voters
+  // afterwards.
   absl::StatusOr<std::vector<std::string>> Format(bool replaces_lost_disk);
 
  private:
   absl::StatusOr<ClusterId> ClusterOfCertificate() const;
-  // Returns an empty text if the controller has no file with voters.
+  // Returns the contents of the controller's file with the initial voters; empty if there is no
+  // such file.
   absl::StatusOr<std::string> ReadInitialVoters() const;
   absl::Status CheckIsNew(const std::string& voters) const;
   absl::Status RemoveInitialVoters();

@@ -23,15 +23,14 @@ absl::Status CreateEmptyDirectory(const std::string& directory) {
   if (!error) {
     for (const auto& entry : std::filesystem::directory_iterator(directory, error)) {
       if (entry.path().filename() == "lost+found") continue;
-      return MakeError(v1::INVALID_REQUEST,
-                       absl::StrCat(directory,
-                                    " is not empty. Nothing was changed, because it may "
-                                    "have the keys of a cluster. Choose another directory"));
+      return MakeError(v1::INVALID_REQUEST, directory,
+                       " is not empty. Nothing was changed, because it may "
+                       "have the keys of a cluster. Choose another directory");
     }
   }
   if (!error) return absl::OkStatus();
-  return MakeError(v1::STORAGE_ERROR,
-                   absl::StrCat("cannot use the directory ", directory, ": ", error.message()));
+  return MakeError(v1::STORAGE_ERROR, "cannot use the directory ", directory, ": ",
+                   error.message());
 }
 
 std::string DrawInitialVoters(const ClusterPlan& plan, Random& random) {
@@ -69,8 +68,7 @@ class FolderWriter {
   absl::StatusOr<std::string> NewFolder(const std::string& name) {
     const std::string folder = JoinPath(directory_, name);
     if (mkdir(folder.c_str(), 0700) == 0) return folders_.emplace_back(folder);
-    return MakeError(v1::STORAGE_ERROR,
-                     absl::StrCat("cannot create ", folder, ": ", std::strerror(errno)));
+    return MakeError(v1::STORAGE_ERROR, "cannot create ", folder, ": ", std::strerror(errno));
   }
 
   absl::Status WriteNode(const Authority& authority, const PlannedNode& node,

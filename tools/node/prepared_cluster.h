@@ -23,8 +23,8 @@ cert.file = "tls.crt"
 key.file = "tls.key"
 )";
 
-// Writes everything that a new, secured cluster needs into `directory`: its authority, the
-// credentials of an administrator, and one folder for each node, which NodeFiles can load. The
+// Writes everything that a new, secured cluster needs into `directory`: its certificate authority,
+// the credentials of an administrator, and one folder for each node, which NodeFiles can load. The
 // certificates of the brokers are also valid for `extra_hosts`. Returns the id of the cluster.
 // Refuses a directory that is not empty, and leaves no files after an error.
 absl::StatusOr<ClusterId> WritePreparedCluster(const std::string& directory,

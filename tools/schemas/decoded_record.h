@@ -10,14 +10,14 @@
 
 namespace conclave::tools::schemas {
 
-// The result for a key or a value that has a schema id.
+// The result of decoding a key or a value that has a schema id.
 struct DecodedPart {
   std::string schema_id;
   // Why the bytes could not be decoded. The other members are set only if it is OK.
   absl::Status status = {};
-  // AVRO, PROTOBUF or JSON.
+  // The type of the schema: AVRO, PROTOBUF or JSON.
   std::string format = {};
-  // Valid JSON in one line.
+  // The decoded data, as JSON in one line.
   std::string json = {};
 };
 
@@ -26,14 +26,15 @@ struct DecodedPart {
 bool IsFaultOfRecord(const absl::Status& error);
 
 struct DecodedRecord {
-  // Nullopt if the part has no schema id.
+  // The decoded key and value. Each is nullopt if it has no schema id.
   std::optional<DecodedPart> key;
   std::optional<DecodedPart> value;
 
-  // Returns the record with JSON in the place of each decoded part. The result refers to this
-  // object.
+  // Returns a view of `record` whose key and value are replaced by their decoded JSON, where it
+  // exists. The view must not outlive this object.
   RecordView AppliedTo(const RecordView& record) const;
-  // Applies the filter to that JSON. A key that is a JSON string also matches without its quotes.
+  // Applies the filter to the decoded key and value. A key that is a JSON string also matches
+  // without its quotes.
   bool Matches(const RecordFilter& filter, const RecordView& record) const;
 };
 

@@ -9,7 +9,6 @@
 #include <csignal>
 #include <cstring>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/clock/system_clock.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
@@ -74,10 +73,9 @@ absl::Status DecoderProcess::Start() {
     if (error == 0) socket_.emplace(std::move(own_end));
   }
   if (error == 0) return absl::OkStatus();
-  return MakeError(
-      v1::UNKNOWN_SERVER_ERROR,
-      absl::StrCat("cannot start ", command_[0], " to decode records: ", std::strerror(error),
-                   ". Check the file and the limit of processes"));
+  return MakeError(v1::UNKNOWN_SERVER_ERROR, "cannot start ", command_[0],
+                   " to decode records: ", std::strerror(error),
+                   ". Check the file and the limit of processes");
 }
 
 int DecoderProcess::Stop() {
@@ -96,14 +94,12 @@ absl::Status DecoderProcess::StopAfter(const absl::Status& error) {
     return MakeError(v1::INVALID_RECORD, "it takes too much time");
   }
   if (WIFSIGNALED(status)) {
-    return MakeError(
-        v1::INVALID_RECORD,
-        absl::StrCat("the decoder ended with signal ", WTERMSIG(status),
-                     ", probably because it is nested too deeply or needs too much memory"));
+    return MakeError(v1::INVALID_RECORD, "the decoder ended with signal ", WTERMSIG(status),
+                     ", probably because it is nested too deeply or needs too much memory");
   }
-  return MakeError(v1::UNKNOWN_SERVER_ERROR,
-                   absl::StrCat("the decoder of records ended with exit code ", WEXITSTATUS(status),
-                                ". Run '", command_[0], " ", command_.back(), "' to see why"));
+  return MakeError(v1::UNKNOWN_SERVER_ERROR, "the decoder of records ended with exit code ",
+                   WEXITSTATUS(status), ". Run '", command_[0], " ", command_.back(),
+                   "' to see why");
 }
 
 }  // namespace conclave::tools::schemas

@@ -14,8 +14,8 @@
 
 namespace conclave::tools::schemas {
 
-// Owns the child process in which the libraries of the formats run. A hostile schema or record can
-// end only that process, and the next call starts a new one. Not thread-safe.
+// Owns the child process in which the Avro, Protobuf and JSON libraries run. A hostile schema or
+// record can end only that process, and the next call starts a new one. Not thread-safe.
 class DecoderProcess {
  public:
   // `command` is the path of a program and its arguments. The program gets a MessageSocket as its
@@ -26,8 +26,9 @@ class DecoderProcess {
   DecoderProcess(const DecoderProcess&) = delete;
   DecoderProcess& operator=(const DecoderProcess&) = delete;
 
-  // Returns INVALID_RECORD if the request ends the process or takes too long, and
-  // UNKNOWN_SERVER_ERROR if the process cannot start.
+  // Sends a request to the child process, and returns its response. Returns INVALID_RECORD if the
+  // request crashes the process or takes too long, and UNKNOWN_SERVER_ERROR if the process cannot
+  // start.
   absl::StatusOr<v1::decoder::Response> Call(const v1::decoder::Request& request);
 
  private:
@@ -38,7 +39,7 @@ class DecoderProcess {
 
   const std::vector<std::string> command_;
   const Duration timeout_;
-  // Both are valid while the process exists.
+  // `socket_` and `pid_` are valid while the process exists.
   std::optional<MessageSocket> socket_;
   pid_t pid_ = 0;
 };

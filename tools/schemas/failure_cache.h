@@ -9,12 +9,13 @@
 
 namespace conclave::tools::schemas {
 
-// Remembers errors for a while, so that not every record repeats a slow attempt. Not thread-safe.
+// Caches errors for a limited time, so that a slow, failing schema lookup is not repeated for every
+// record. Not thread-safe.
 class FailureCache {
  public:
   static constexpr size_t kMaxEntries = 1000;
 
-  // Forgets all other errors if the cache is full.
+  // Caches `error` under `name` until `expiry`. If the cache is full, clears it first.
   void Add(const std::string& name, const absl::Status& error, MonotonicTime expiry) {
     if (entries_.size() >= kMaxEntries) entries_.clear();
     entries_[name] = {error, expiry};

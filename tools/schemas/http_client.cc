@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <memory>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 
 namespace conclave::tools::schemas {
@@ -22,17 +21,15 @@ size_t AppendToBody(char* bytes, size_t, size_t size, void* target) {
 
 absl::Status TransferError(const RegistryAccess& access, CURLcode code, const char* details) {
   if (code == CURLE_WRITE_ERROR) {
-    return MakeError(v1::INVALID_RECORD, absl::StrCat("the registry's answer is larger than ",
-                                                      kMaxAnswerBytes >> 20, " MiB"));
+    return MakeError(v1::INVALID_RECORD, "the registry's answer is larger than ",
+                     kMaxAnswerBytes >> 20, " MiB");
   }
-  return MakeError(
-      v1::NETWORK_EXCEPTION,
-      absl::StrCat("cannot read from the schema registry ", access.url, ": ",
+  return MakeError(v1::NETWORK_EXCEPTION, "cannot read from the schema registry ", access.url, ": ",
                    *details != 0 ? details : curl_easy_strerror(code),
                    code == CURLE_PEER_FAILED_VERIFICATION || code == CURLE_SSL_CACERT_BADFILE
                        ? ". Check the host name, and give the registry's authority with "
                          "--schema-registry-ca-file"
-                       : ". Check that it runs, and check the address in --schema-registry"));
+                       : ". Check that it runs, and check the address in --schema-registry");
 }
 
 absl::StatusOr<HttpAnswer> Transfer(CURL* curl, const RegistryAccess& access,

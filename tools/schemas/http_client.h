@@ -12,11 +12,11 @@ namespace conclave::tools::schemas {
 
 // Where a schema registry is, and how to log in to it.
 struct RegistryAccess {
-  // Such as "https://registry:8081", without a slash at the end.
+  // The registry's URL, such as "https://registry:8081", without a slash at the end.
   std::string url;
   // "USER:PASSWORD" for HTTP's basic authentication. Empty: no login.
   std::string login = {};
-  // The file with the trusted authorities. Empty: those of the operating system.
+  // The file with the trusted CA certificates. Empty: the system's trust store.
   std::string ca_file = {};
 };
 
@@ -31,9 +31,9 @@ using HttpGet =
 
 inline constexpr size_t kMaxAnswerBytes = size_t{4} << 20;
 
-// Returns a function that keeps its connection open, and is not thread-safe. It follows no
-// redirects and uses no proxy. It returns INVALID_RECORD for an answer beyond kMaxAnswerBytes, and
-// NETWORK_EXCEPTION if there is no answer.
+// Returns a function that sends GET requests to the schema registry. It keeps its connection open,
+// and is not thread-safe. It follows no redirects and uses no proxy. It returns INVALID_RECORD for
+// an answer beyond kMaxAnswerBytes, and NETWORK_EXCEPTION if there is no answer.
 HttpGet NewHttpClient(RegistryAccess access);
 
 // Returns the URL without slashes at its end, or INVALID_CONFIG. The error never repeats the text,

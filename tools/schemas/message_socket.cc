@@ -6,7 +6,6 @@
 #include <cerrno>
 #include <cstring>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/clock/system_clock.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
@@ -17,8 +16,8 @@ namespace {
 
 absl::Status CheckMessageSize(size_t size) {
   if (size <= MessageSocket::kMaxMessageBytes) return absl::OkStatus();
-  return MakeError(v1::INVALID_RECORD, absl::StrCat("it is larger than ",
-                                                    MessageSocket::kMaxMessageBytes >> 20, " MiB"));
+  return MakeError(v1::INVALID_RECORD, "it is larger than ", MessageSocket::kMaxMessageBytes >> 20,
+                   " MiB");
 }
 
 // Checks the result of a system call. It is no error if the call must be repeated.

@@ -23,7 +23,8 @@ class MessageSocket {
   explicit MessageSocket(FileDescriptor socket) : socket_(std::move(socket)) {}
 
   absl::Status Send(const std::string& message, MonotonicTime deadline);
-  // Without a deadline, it waits until a message arrives or the other side closes the socket.
+  // Returns the next message. Without a deadline, it waits until a message arrives or the other
+  // side closes the socket.
   absl::StatusOr<std::string> Receive(std::optional<MonotonicTime> deadline);
 
  private:

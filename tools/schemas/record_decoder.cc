@@ -1,6 +1,5 @@
 #include "tools/schemas/record_decoder.h"
 
-#include "absl/strings/str_cat.h"
 #include "common/base/bytes/utf8.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
@@ -64,11 +63,10 @@ absl::StatusOr<v1::decoder::Response> RecordDecoder::Ask(const v1::decoder::Requ
   auto response = call_(request);
   if (response.ok() ? response->problem().empty() : !IsFaultOfRecord(response.status()))
     return response;
-  return MakeError(v1::INVALID_RECORD,
-                   absl::StrCat(request.has_load() ? "cannot use schema "
-                                                   : "cannot decode the data with schema ",
-                                request.schema_id(), ": ",
-                                response.ok() ? response->problem() : response.status().message()));
+  return MakeError(
+      v1::INVALID_RECORD,
+      request.has_load() ? "cannot use schema " : "cannot decode the data with schema ",
+      request.schema_id(), ": ", response.ok() ? response->problem() : response.status().message());
 }
 
 }  // namespace conclave::tools::schemas

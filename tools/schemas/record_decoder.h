@@ -24,7 +24,8 @@ namespace conclave::tools::schemas {
 // docs/decisions/0072-records-with-schemas.md explains the design.
 class RecordDecoder {
  public:
-  // These two behave like RegistryClient::Fetch() and DecoderProcess::Call().
+  // FetchSchema downloads a schema from the registry, like RegistryClient::Fetch(). CallDecoder
+  // sends a request to the decoder process, like DecoderProcess::Call().
   using FetchSchema = std::function<absl::StatusOr<v1::decoder::Schema>(const std::string& id)>;
   using CallDecoder =
       std::function<absl::StatusOr<v1::decoder::Response>(const v1::decoder::Request&)>;
@@ -36,7 +37,8 @@ class RecordDecoder {
   RecordDecoder(FetchSchema fetch, CallDecoder call, const Clock& clock)
       : fetch_(std::move(fetch)), call_(std::move(call)), clock_(clock) {}
 
-  // Any bytes are safe. It waits for the registry and the decoder, at most until their timeouts.
+  // Decodes the key and the value, which may be untrusted input. Waits for the registry and the
+  // decoder, at most until their timeouts.
   DecodedRecord Decode(const RecordView& record);
 
  private:

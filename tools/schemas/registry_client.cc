@@ -84,9 +84,8 @@ absl::Status RegistryClient::AddFile(const std::string& path, const std::string&
   ASSIGN_OR_RETURN(const std::string body, ReadBody(path, download));
   auto registered = ParseRegisteredSchema(body);
   if (!registered) {
-    return MakeError(v1::NETWORK_EXCEPTION,
-                     absl::StrCat("the answer of ", url_, path,
-                                  " is not a schema; check the address in --schema-registry"));
+    return MakeError(v1::NETWORK_EXCEPTION, "the answer of ", url_, path,
+                     " is not a schema; check the address in --schema-registry");
   }
   if (download.schema.format().empty()) {
     download.schema.set_format(registered->format);
@@ -100,8 +99,8 @@ absl::Status RegistryClient::AddFile(const std::string& path, const std::string&
   for (const Reference& reference : registered->references) {
     if (!download.names.insert(reference.name).second) continue;
     if (download.names.size() > kMaxReferences) {
-      return MakeError(v1::INVALID_RECORD,
-                       absl::StrCat("the schema has more than ", kMaxReferences, " references"));
+      return MakeError(v1::INVALID_RECORD, "the schema has more than ", kMaxReferences,
+                       " references");
     }
     // A schema stays in use after the subject of a reference has been deleted softly.
     const char* query = download.schema.format() == "PROTOBUF" ? "?deleted=true&format=serialized"
@@ -116,10 +115,9 @@ absl::Status RegistryClient::AddFile(const std::string& path, const std::string&
 
 absl::StatusOr<std::string> RegistryClient::ReadBody(const std::string& path, Download& download) {
   if (clock_.Now() >= download.deadline) {
-    return MakeError(
-        v1::REQUEST_TIMED_OUT,
-        absl::StrCat("the schema registry ", url_, " did not send a schema within ",
-                     kTimeout.milliseconds() / 1000, " s; check its load, and try again"));
+    return MakeError(v1::REQUEST_TIMED_OUT, "the schema registry ", url_,
+                     " did not send a schema within ", kTimeout.milliseconds() / 1000,
+                     " s; check its load, and try again");
   }
   ASSIGN_OR_RETURN(HttpAnswer answer, get_(path, download.deadline - clock_.Now()));
   const std::string what = absl::StrCat("the schema registry ", url_, " answers HTTP ",
@@ -140,9 +138,8 @@ absl::StatusOr<std::string> RegistryClient::ReadBody(const std::string& path, Do
   }
   download.bytes += answer.body.size();
   if (download.bytes > kMaxSchemaBytes) {
-    return MakeError(v1::INVALID_RECORD,
-                     absl::StrCat("the schema and its references have more than ",
-                                  kMaxSchemaBytes >> 20, " MiB"));
+    return MakeError(v1::INVALID_RECORD, "the schema and its references have more than ",
+                     kMaxSchemaBytes >> 20, " MiB");
   }
   return std::move(answer.body);
 }

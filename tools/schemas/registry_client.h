@@ -24,13 +24,14 @@ class RegistryClient {
       : url_(std::move(url)), get_(std::move(get)), clock_(clock) {}
 
   // Returns a schema with its references. RESOURCE_NOT_FOUND and INVALID_RECORD concern only this
-  // schema. Every other error means that the registry cannot be used at present.
+  // schema. Every other error means that the registry is currently unavailable.
   absl::StatusOr<v1::decoder::Schema> Fetch(const std::string& schema_id);
 
  private:
   struct Download;
 
-  // Adds the files to which the schema at `path` refers, and then the schema itself.
+  // Downloads the schema at `path` and the schemas that it references. Adds them to `download`, the
+  // referenced schemas first.
   absl::Status AddFile(const std::string& path, const std::string& name, Download& download);
   absl::StatusOr<std::string> ReadBody(const std::string& path, Download& download);
 

@@ -27,7 +27,7 @@ std::string CommandsToKeepRecords(const MetadataImage& stored,
                                   const v1::DescribeTopicsResponse& topics) {
   std::string commands;
   for (const v1::TopicDescription& topic : topics.topics()) {
-    const Topic* known = stored.FindTopic(IdOf(topic));
+    const Topic* known = stored.FindTopicIncludingDeleted(IdOf(topic));
     if (known == nullptr) continue;
     ConfigMap next;
     for (const v1::ConfigEntry& entry : topic.configs()) next[entry.key()] = entry.value();
@@ -65,7 +65,7 @@ std::string CommandsToUndelete(const MetadataImage& stored,
                                const v1::ListDeletedTopicsResponse& deleted) {
   std::string commands;
   for (const v1::DeletedTopic& topic : deleted.topics()) {
-    const Topic* known = stored.FindVisibleTopic(IdOf(topic));
+    const Topic* known = stored.FindTopicById(IdOf(topic));
     if (known == nullptr) continue;
     absl::StrAppend(&commands, "  conclave topic undelete ", topic.name(),
                     " --id=", known->id.ToString(), " --as=", known->name, "\n");
@@ -90,7 +90,7 @@ std::string UnassignedReplicas(const MetadataImage& stored, BrokerId broker,
   }
   std::map<std::string, std::vector<int32_t>> by_topic;
   for (const PartitionId& id : unassigned) {
-    by_topic[stored.FindTopic(id.topic)->name].push_back(id.index.value());
+    by_topic[stored.FindTopicIncludingDeleted(id.topic)->name].push_back(id.index.value());
   }
   std::string lines;
   for (const auto& [name, indexes] : by_topic) {

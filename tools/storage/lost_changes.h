@@ -8,17 +8,17 @@
 
 namespace conclave::tools {
 
-// These functions compare the metadata that a broker has `stored` with all `topics` of controllers
-// that lack some of its changes. They return indented lines for an operator, or "" if there are
-// none.
+// These functions are for controllers that have lost metadata changes. They compare a broker's
+// `stored` metadata with the `topics` that the controllers report. They return indented lines for
+// an operator, or "" if there are none.
 
-// Returns one line for each topic whose settings would delete records: the command that prevents
-// this.
+// Returns a 'conclave topic alter' command for each topic whose settings at the controllers would
+// delete records that the `stored` settings keep.
 std::string CommandsToKeepRecords(const MetadataImage& stored,
                                   const v1::DescribeTopicsResponse& topics);
 
-// Returns such commands for the cluster's defaults for topics, and for the retention of committed
-// offsets.
+// Returns the 'conclave config set' command that prevents outdated cluster settings from deleting
+// data. It covers the topic defaults and the retention of committed offsets.
 std::string CommandsToKeepDefaults(const MetadataImage& stored, BrokerId broker,
                                    const v1::DescribeSettingsResponse& settings);
 

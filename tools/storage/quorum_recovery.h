@@ -13,12 +13,12 @@
 
 namespace conclave::tools {
 
-// Founds a new quorum with one voter from the metadata that has survived on disks
+// Bootstraps a new quorum with one voter from the metadata that has survived on disks
 // (docs/decisions/0038). It locks the directories of the controllers for as long as it exists. It
 // only reads those of brokers, which may be running. Not thread-safe.
 class QuorumRecovery {
  public:
-  // Reads the directories and chooses the source and the survivor. Changes nothing. Returns an
+  // Reads the directories and chooses source() and survivor(). Changes nothing. Returns an
   // error if a controller is running, or if the directories have no metadata or do not belong
   // together. `controllers` must not be empty. `fs` must outlive the result.
   static absl::StatusOr<QuorumRecovery> Prepare(FileSystem& fs,
@@ -29,13 +29,15 @@ class QuorumRecovery {
   const std::vector<StoredMetadata>& directories() const { return directories_; }
   // The directory with the newest metadata. It has every change that the given brokers have.
   const StoredMetadata& source() const { return directories_[source_]; }
-  // The controller that becomes the only voter: the source, or else the first one.
+  // The controller that becomes the only voter: source() if that is a controller, otherwise the
+  // first given controller.
   const StoredMetadata& survivor() const {
     return source().identity.role == NodeRole::kController ? source() : directories_.front();
   }
 
-  // Makes a backup of the survivor inside its directory, and writes the new quorum. Returns the
-  // path of the backup. After an error or a crash, the whole recovery can be repeated.
+  // Backs up the data of the controller that becomes the only voter, inside its directory, and
+  // writes the new quorum. Returns the path of the backup. After an error or a crash, the whole
+  // recovery can be repeated.
   absl::StatusOr<std::string> Execute(QuorumId quorum, WallTime now);
 
  private:
@@ -51,15 +53,15 @@ class QuorumRecovery {
   size_t source_ = 0;
 };
 
-// Reads directories of one broker, and returns those that have not accepted `quorum` yet, the one
-// with the newest metadata first. Returns INVALID_REQUEST if there is none, if they do not belong
-// to the same broker, or if the broker belongs to `quorum` already. `directories` must not be
-// empty.
+// Returns the data directories of one broker that have not accepted the recovered `quorum` yet (see
+// AcceptHistory()). The directory with the newest metadata comes first. Returns INVALID_REQUEST if
+// there is no such directory, if the directories belong to different brokers, or if the broker
+// belongs to `quorum` already. `directories` must not be empty.
 absl::StatusOr<std::vector<StoredMetadata>> ReadDirectoriesToAccept(
     FileSystem& fs, const std::vector<std::string>& directories, QuorumId quorum);
 
-// Lets the stopped broker in `directory` use the metadata of `quorum`, although that lacks changes
-// that the broker has applied. Returns the folder that keeps the broker's old snapshots.
+// Lets the stopped broker in `directory` use the metadata of `quorum`, even though the quorum lacks
+// changes that the broker has applied. Returns the folder that keeps the broker's old snapshots.
 absl::StatusOr<std::string> AcceptHistory(FileSystem& fs, const std::string& directory,
                                           QuorumId quorum);
 

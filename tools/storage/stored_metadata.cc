@@ -5,7 +5,6 @@
 #include <string>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/identity/stored_level.h"
@@ -21,9 +20,9 @@ absl::StatusOr<MetadataImage> Replay(const raft::RecoveredState& state,
                                      const std::string& directory) {
   const LogIndex covered = state.snapshot ? state.snapshot->index() : LogIndex();
   if (covered < state.removed.last.index) {
-    return MakeError(v1::STORAGE_ERROR,
-                     absl::StrCat(directory, " has no valid snapshot of the metadata up to index ",
-                                  state.removed.last.index.value()));
+    return MakeError(v1::STORAGE_ERROR, directory,
+                     " has no valid snapshot of the metadata up to index ",
+                     state.removed.last.index.value());
   }
   auto image =
       state.snapshot ? MetadataImage::FromSnapshot(*state.snapshot->data) : MetadataImage();
@@ -34,9 +33,8 @@ absl::StatusOr<MetadataImage> Replay(const raft::RecoveredState& state,
     if (batch.ParseFromString(*entry.data))
       applied = image->Apply({entry.index, entry.term}, batch);
     if (!applied.ok()) {
-      return MakeError(ErrorCodeOf(applied),
-                       absl::StrCat("entry ", entry.index.value(), " of the log in ", directory,
-                                    ": ", applied.message()));
+      return MakeError(ErrorCodeOf(applied), "entry ", entry.index.value(), " of the log in ",
+                       directory, ": ", applied.message());
     }
   }
   return image;
@@ -77,10 +75,9 @@ absl::Status ReadController(const std::optional<SnapshotFile>& file, StoredMetad
 absl::StatusOr<StoredMetadata> ReadStoredMetadata(FileSystem& fs, const std::string& directory) {
   const auto identity = ReadIdentity(fs, directory);
   if (absl::IsNotFound(identity.status())) {
-    return MakeError(
-        v1::INVALID_REQUEST,
-        absl::StrCat(directory, " is not a data directory: it has no ", kIdentityFileName,
-                     ". Check the path, or see 'conclave storage format --help'"));
+    return MakeError(v1::INVALID_REQUEST, directory, " is not a data directory: it has no ",
+                     kIdentityFileName,
+                     ". Check the path, or see 'conclave storage format --help'");
   }
   if (!identity.ok()) return identity.status();
   RETURN_IF_ERROR(ReadStoredLevel(fs, directory, ThisRelease()).status());

@@ -21,7 +21,8 @@ struct StoredMetadata {
   // A controller's current term and voters. For a broker: the term of `last`, and no voters.
   Term term = Term();
   raft::VoterSet voters = {};
-  // The metadata after all entries, committed or not; or why the directory has none.
+  // The metadata after applying all log entries, even uncommitted ones. An error says why the
+  // directory has no metadata.
   absl::StatusOr<MetadataImage> image = MetadataImage();
   // Descriptions of the damaged snapshots.
   std::vector<std::string> damage = {};

@@ -7,9 +7,9 @@
 #include "broker/group/classic/classic_description.h"
 #include "broker/group/classic/group_conversion.h"
 #include "broker/group/classic/join_check.h"
-#include "broker/group/member_sessions.h"
+#include "broker/group/member_session_manager.h"
 #include "broker/group/names.h"
-#include "broker/group/shares/share_checks.h"
+#include "broker/group/share/share_checks.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 
@@ -32,8 +32,8 @@ absl::StatusOr<std::string> ConsumerToRemove(const Group& group,
                                              const v1::LeaveGroupRequest::Member& leaver) {
   if (const std::string* id = group.FindInstance(leaver.instance_id())) {
     if (leaver.member_id().empty() || leaver.member_id() == *id) return *id;
-    return MakeError(v1::FENCED_INSTANCE_ID, absl::StrCat("instance ", leaver.instance_id(),
-                                                          " now belongs to member ", *id));
+    return MakeError(v1::FENCED_INSTANCE_ID, "instance ", leaver.instance_id(),
+                     " now belongs to member ", *id);
   }
   const bool is_member = group.share ? group.share->members.contains(leaver.member_id())
                                      : group.members.contains(leaver.member_id());
@@ -106,8 +106,7 @@ void ClassicCoordinator::LeaveGroup(RequestId request, const v1::LeaveGroupReque
       static_cast<size_t>(leave.members_size()) > most) {
     return runtime_.Answer(
         {request,
-         MakeError(v1::INVALID_REQUEST,
-                   absl::StrCat("one request removes at most ", most, " members")),
+         MakeError(v1::INVALID_REQUEST, "one request removes at most ", most, " members"),
          {}});
   }
   if (HasConsumerMembers(leave.group()) || IsShareGroup(leave.group()))
@@ -134,7 +133,7 @@ void ClassicCoordinator::RemoveConsumers(RequestId request, const v1::LeaveGroup
     *response.add_errors() = ErrorFromStatus(id.status());
   }
   if (!reasons.empty()) runtime_.RemoveMembers(leave.group(), reasons, now);
-  RecordWriter nothing = runtime_.NewWriter(now);
+  GroupRecordWriter nothing = runtime_.NewWriter(now);
   runtime_.Write(nothing, {{request, absl::OkStatus(), std::move(response)}}, now);
 }
 
@@ -151,16 +150,14 @@ absl::Status ClassicCoordinator::ConvertToConsumer(const std::string& name,
   RETURN_IF_ERROR(CheckLevelForMixedGroup(name, config));
   // Each conversion writes all members, so small requests must not be able to queue many of them.
   if (storing_.contains(name))
-    return MakeError(
-        v1::COORDINATOR_LOAD_IN_PROGRESS,
-        absl::StrCat("group ", name,
-                     " is being stored, and can change its protocol only afterwards; retry"));
+    return MakeError(v1::COORDINATOR_LOAD_IN_PROGRESS, "group ", name,
+                     " is being stored, and can change its protocol only afterwards; retry");
   if (group.IdOfInstance(instance_id).empty())
     RETURN_IF_ERROR(CheckRoomForMember(name, MemberCount(name), config));
   const bool is_stable = group.state() == ClassicGroup::State::kStable;
   ASSIGN_OR_RETURN(auto members, ConvertedMembers(name, group.GenerationToConvert(), is_stable,
                                                   runtime_.topics(), config));
-  RecordWriter writer = runtime_.NewWriter(now);
+  GroupRecordWriter writer = runtime_.NewWriter(now);
   WriteConsumerGroup(writer, name, std::move(members));
   for (const auto& [id, member] : group.generation().members)
     runtime_.sessions().Restart({name, id}, now);
@@ -178,21 +175,21 @@ void ClassicCoordinator::MaybeConvertToClassic(const std::string& name, Now now)
     return;
   for (const auto& [id, member] : members)
     runtime_.sessions().End({name, id}, "the group became a classic group", /*has_left=*/false);
-  RecordWriter writer = runtime_.NewWriter(now);
+  GroupRecordWriter writer = runtime_.NewWriter(now);
   WriteClassicGroup(writer, name, runtime_.topics());
   runtime_.Log(absl::StrCat("group ", name, ": only classic members are left, so one of them ",
                             "assigns the partitions from now on"));
   StoreConversion(name, writer, now);
 }
 
-void ClassicCoordinator::StoreConversion(const std::string& name, RecordWriter& writer, Now now) {
+void ClassicCoordinator::StoreConversion(const std::string& name, GroupRecordWriter& writer,
+                                         Now now) {
   appends_[*runtime_.Finish(writer, {}, now)] = name;
   storing_.insert(name);
-  Reload(
-      name,
-      MakeError(v1::REBALANCE_IN_PROGRESS,
-                absl::StrCat("group ", name, " has changed its type; the member must join again")),
-      now);
+  Reload(name,
+         MakeError(v1::REBALANCE_IN_PROGRESS, "group ", name,
+                   " has changed its type; the member must join again"),
+         now);
 }
 
 // --- Groups in memory, and the log ---
@@ -218,17 +215,16 @@ ClassicGroup& ClassicCoordinator::Load(const std::string& name, Now now) {
 absl::StatusOr<ClassicGroup*> ClassicCoordinator::Find(const std::string& name) {
   if (const auto found = groups_.find(name); found != groups_.end()) return &found->second;
   RETURN_IF_ERROR(CheckGroupId(name));
-  return MakeError(v1::UNKNOWN_MEMBER_ID,
-                   absl::StrCat("group ", name,
-                                " has no members of the classic protocol; the client must join "
-                                "again without a member id"));
+  return MakeError(v1::UNKNOWN_MEMBER_ID, "group ", name,
+                   " has no members of the classic protocol; the client must join "
+                   "again without a member id");
 }
 
 void ClassicCoordinator::ApplyEffects(const std::string& name, Now now) {
   ClassicGroup& group = groups_.at(name);
   ClassicGroup::Effects effects = group.TakeEffects();
   for (std::string& line : effects.log_lines) runtime_.Log(std::move(line));
-  RecordWriter writer = runtime_.NewWriter(now);
+  GroupRecordWriter writer = runtime_.NewWriter(now);
   // A share group may have taken the name while this group was waiting for its first member.
   if (effects.must_store && !IsShareGroup(name)) {
     writer.Put(RecordOfGeneration(name, group.generation()));

@@ -10,7 +10,7 @@
 
 #include "absl/status/statusor.h"
 #include "broker/group/classic/classic_group.h"
-#include "broker/group/classic/mixed_groups.h"
+#include "broker/group/classic/classic_member_adapter.h"
 #include "broker/group/classic_membership.h"
 #include "broker/group/group_runtime.h"
 #include "broker/group/types.h"
@@ -20,8 +20,8 @@ namespace conclave::group {
 
 // Coordinates the classic groups of one partition of __consumer_offsets. It passes calls to each
 // ClassicGroup and stores their generations. Members learn a generation or an assignment only after
-// it has been committed. Calls for groups of type `consumer` go to MixedGroups. It has no I/O; its
-// actions are among those of the runtime. Not thread-safe.
+// it has been committed. Calls for groups of type `consumer` go to ClassicMemberAdapter. It has no
+// I/O; it adds its actions to the GroupRuntime. Not thread-safe.
 class ClassicCoordinator final : public ClassicMembership {
  public:
   // `runtime` must outlive this object. Also call GroupCoordinator::SetClassicMembership().
@@ -32,7 +32,8 @@ class ClassicCoordinator final : public ClassicMembership {
   void JoinGroup(RequestId request, const v1::JoinGroupRequest& join, Now now);
   void SyncGroup(RequestId request, const v1::SyncGroupRequest& sync, Now now);
   void Heartbeat(RequestId request, const v1::ClassicHeartbeatRequest& heartbeat, Now now);
-  // Also removes members of `consumer` groups, because Kafka's tools use this call for both types.
+  // Removes members from a classic group or from a `consumer` group. Kafka's tools use LeaveGroup
+  // for both types.
   void LeaveGroup(RequestId request, const v1::LeaveGroupRequest& leave, Now now);
 
   const std::map<std::string, ClassicGroup>& groups() const { return groups_; }
@@ -63,20 +64,21 @@ class ClassicCoordinator final : public ClassicMembership {
   // Replaces the group in memory with its stored state. Its waiting calls get the error `why`.
   void Reload(const std::string& name, const absl::Status& why, Now now);
   // Appends the records that change the type of a group.
-  void StoreConversion(const std::string& name, RecordWriter& writer, Now now);
-  // Returns INVALID_GROUP_ID or UNKNOWN_MEMBER_ID if the group is not in memory.
+  void StoreConversion(const std::string& name, GroupRecordWriter& writer, Now now);
+  // Looks up a group. Returns INVALID_GROUP_ID or UNKNOWN_MEMBER_ID if the group is not in memory.
   absl::StatusOr<ClassicGroup*> Find(const std::string& name);
-  // Carries out the effects of a group. Removes the group from memory if it is idle.
+  // Carries out a group's ClassicGroup::Effects: stores its generation and sends its replies.
+  // Removes the group from memory if it is idle.
   void ApplyEffects(const std::string& name, Now now);
   bool IsStoring(const std::string& name) const;
-  // Starts a rebalance in each group whose leader may not notice new partitions. It checks only
-  // the topics in `only`, or all topics if that is nullptr.
+  // Starts a rebalance to assign new partitions, in groups whose leader (the assigning member) may
+  // not notice them. It checks only the topics in `only`, or all topics if that is nullptr.
   void AssignNewPartitions(const std::set<std::string>* only, Now now);
   bool HasConsumerMembers(const std::string& name) const;
   bool IsShareGroup(const std::string& name) const;
 
   GroupRuntime& runtime_;
-  MixedGroups mixed_{runtime_};
+  ClassicMemberAdapter mixed_{runtime_};
   // The groups that have members or pending member ids.
   std::map<std::string, ClassicGroup> groups_;
   // The appends that are not committed yet, and their groups.

@@ -279,10 +279,11 @@ TEST_F(ClassicGroupTest, OnlyAnEmptyGroupCanBeDeletedAndNothingRemains) {
   v1::DeleteGroupRequest remove;
   remove.set_group("g");
   JoinTwo();
-  EXPECT_EQ(CodeOf(Call(*coordinator, &GroupCoordinator::DeleteGroup, remove)),
+  EXPECT_EQ(CodeOf(Call(coordinator->part<GroupCleaner>(), &GroupCleaner::DeleteGroup, remove)),
             v1::NON_EMPTY_GROUP);
   Leave({{a, ""}, {b, ""}});
-  EXPECT_EQ(CodeOf(Call(*coordinator, &GroupCoordinator::DeleteGroup, remove)), v1::NONE);
+  EXPECT_EQ(CodeOf(Call(coordinator->part<GroupCleaner>(), &GroupCleaner::DeleteGroup, remove)),
+            v1::NONE);
   EXPECT_TRUE(coordinator->committed().groups().empty());
 }
 

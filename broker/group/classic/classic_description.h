@@ -19,7 +19,8 @@ namespace conclave::group {
 // if the metadata of a member cannot be read.
 std::optional<std::set<std::string>> TopicsOfConsumers(const ClassicGeneration& group);
 
-// Does the same for one member, which need not be in the group yet.
+// Returns the topics to which `member` subscribes; nullopt if they cannot be read. The member need
+// not be in the group yet.
 std::optional<std::set<std::string>> TopicsOfConsumer(const ClassicGeneration& group,
                                                       const ClassicMember& member);
 // Returns the subscribed topics whose last partition is assigned to no member. The result is empty

@@ -70,14 +70,12 @@ absl::Status ClassicGroup::CheckMember(const std::string& id,
     return absl::OkStatus();
   }
   if (const std::string owner = IdOfInstance(instance_id); !owner.empty()) {
-    return MakeError(
-        v1::FENCED_INSTANCE_ID,
-        absl::StrCat("instance ", instance_id, " of group ", name_, " now belongs to member ",
-                     owner, "; give each process its own instance id"));
+    return MakeError(v1::FENCED_INSTANCE_ID, "instance ", instance_id, " of group ", name_,
+                     " now belongs to member ", owner, "; give each process its own instance id");
   }
-  return MakeError(v1::UNKNOWN_MEMBER_ID,
-                   absl::StrCat("group ", name_, " has no member ", id.empty() ? instance_id : id,
-                                "; the client must join again without a member id"));
+  return MakeError(v1::UNKNOWN_MEMBER_ID, "group ", name_, " has no member ",
+                   id.empty() ? instance_id : id,
+                   "; the client must join again without a member id");
 }
 
 absl::Status ClassicGroup::CheckGeneration(const std::string& id, const std::string& instance_id,
@@ -85,14 +83,13 @@ absl::Status ClassicGroup::CheckGeneration(const std::string& id, const std::str
   RETURN_IF_ERROR(CheckMember(id, instance_id));
   const int32_t expected = current_.members.at(id).own_generation.value_or(current_.number);
   if (generation == expected) return absl::OkStatus();
-  return MakeError(v1::ILLEGAL_GENERATION,
-                   absl::StrCat("group ", name_, " is in generation ", expected, ", not ",
-                                generation, "; the member must join again"));
+  return MakeError(v1::ILLEGAL_GENERATION, "group ", name_, " is in generation ", expected,
+                   ", not ", generation, "; the member must join again");
 }
 
 absl::Status ClassicGroup::Rebalancing() const {
-  return MakeError(v1::REBALANCE_IN_PROGRESS,
-                   absl::StrCat("group ", name_, " is rebalancing; the member must join again"));
+  return MakeError(v1::REBALANCE_IN_PROGRESS, "group ", name_,
+                   " is rebalancing; the member must join again");
 }
 
 // --- Joining ---
@@ -295,10 +292,9 @@ absl::Status ClassicGroup::Sync(RequestId request, const v1::SyncGroupRequest& s
   if (current_.members.at(id).own_generation) return Rebalancing();
   if ((sync.has_protocol_type() && sync.protocol_type() != current_.protocol_type) ||
       (sync.has_protocol() && sync.protocol() != current_.protocol)) {
-    return MakeError(
-        v1::INCONSISTENT_GROUP_PROTOCOL,
-        absl::StrCat("group ", name_, " uses the protocol ", current_.protocol, " of type ",
-                     current_.protocol_type, ", but the request names another one"));
+    return MakeError(v1::INCONSISTENT_GROUP_PROTOCOL, "group ", name_, " uses the protocol ",
+                     current_.protocol, " of type ", current_.protocol_type,
+                     ", but the request names another one");
   }
   if (state_ == State::kJoining) return Rebalancing();
   ExtendSession(id, now);
@@ -322,8 +318,7 @@ absl::Status ClassicGroup::Assign(const v1::SyncGroupRequest& sync, MonotonicTim
         absl::StrCat("the assignments have ", bytes, " bytes, but the maximum is ",
                      config_.max_classic_group_bytes);
     Rebalance(problem, now);
-    return MakeError(v1::MESSAGE_TOO_LARGE,
-                     absl::StrCat("group ", name_, ": ", problem, "; split the group"));
+    return MakeError(v1::MESSAGE_TOO_LARGE, "group ", name_, ": ", problem, "; split the group");
   }
   for (const auto& given : sync.assignments()) {
     const auto member = current_.members.find(given.member_id());
@@ -397,9 +392,9 @@ void ClassicGroup::Remove(const std::string& id, const std::string& reason) {
   const std::string text = absl::StrCat("member ", id, " was removed: ", reason);
   Session session = sessions_.extract(id).mapped();
   current_.members.erase(id);
-  const absl::Status removed = MakeError(
-      v1::UNKNOWN_MEMBER_ID, absl::StrCat("member ", id, " was removed from group ", name_,
-                                          "; the client must join again without a member id"));
+  const absl::Status removed =
+      MakeError(v1::UNKNOWN_MEMBER_ID, "member ", id, " was removed from group ", name_,
+                "; the client must join again without a member id");
   Refuse(session.join, removed);
   Refuse(session.sync, removed);
   Log(text);

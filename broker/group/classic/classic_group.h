@@ -22,7 +22,7 @@ namespace conclave::group {
 // them out. Not thread-safe.
 class ClassicGroup {
  public:
-  // Kafka calls the two middle states PreparingRebalance and CompletingRebalance.
+  // Kafka calls kJoining "PreparingRebalance", and kAssigning "CompletingRebalance".
   enum class State { kEmpty, kJoining, kAssigning, kStable };
 
   struct Effects {
@@ -37,8 +37,9 @@ class ClassicGroup {
   ClassicGroup(std::string name, ClassicGeneration stored, const CoordinatorConfig& config,
                MonotonicTime now);
 
-  // If these two return OK, the call gets a reply in this or a later Effects. `member` comes from
-  // MemberOfJoin(). `new_id` is the id that the caller gets if it has none.
+  // Join() and Sync() handle JoinGroup and SyncGroup. After OK, the reply comes from TakeEffects(),
+  // now or later. `member` comes from MemberOfJoin(). `new_id` is the member id for a client that
+  // has none.
   absl::Status Join(RequestId request, const v1::JoinGroupRequest& join, ClassicMember member,
                     const std::string& new_id, MonotonicTime now);
   absl::Status Sync(RequestId request, const v1::SyncGroupRequest& sync, MonotonicTime now);
@@ -48,12 +49,14 @@ class ClassicGroup {
   void Leave(RequestId request, const v1::LeaveGroupRequest& leave, MonotonicTime now);
   void RemoveAll(const std::string& reason, MonotonicTime now);
 
-  // Starts a rebalance unless one is running, and ends its first phase if it can.
+  // Starts a rebalance, unless one is running. The join phase ends at once if the group need not
+  // wait for any member.
   void Rebalance(const std::string& reason, MonotonicTime now);
 
   void Tick(MonotonicTime now);
   MonotonicTime NextDeadline() const;
-  // Starts all timeouts again. Call this when replies have been delayed by their commit.
+  // Starts all timeouts again. Call this when replies have been delayed until the group's records
+  // were committed.
   void RestartTimeouts(MonotonicTime now);
   // Answers all waiting calls with an error.
   void RefuseWaiting(const absl::Status& why);
@@ -64,19 +67,22 @@ class ClassicGroup {
   bool IsStableWithStaticLeader() const;
   // Returns the id of the static member with this instance id; empty if there is none.
   std::string IdOfInstance(const std::string& instance_id) const;
-  // The present members, with the number of the last generation.
+  // The current members, with the number of the last generation.
   const ClassicGeneration& generation() const { return current_; }
-  // Returns generation(), but with the next number for each member whose JoinGroup waits. Such a
-  // member has given up partitions, and its late commits must not overwrite those of a new owner.
+  // Returns the state for a conversion to a `consumer` group. It equals generation(), but each
+  // member whose JoinGroup is pending gets the next generation number. Such a member has revoked
+  // partitions. The new number fences its late offset commits, which could overwrite those of the
+  // next owner.
   ClassicGeneration GenerationToConvert() const;
   // The number of clients that have got a member id, but have not joined with it yet.
   size_t pending_members() const { return pending_ids_.size(); }
-  // Returns true if the stored generation contains everything that this object knows.
+  // Returns true if the group has neither members nor pending member ids, so it can be removed from
+  // memory.
   bool IsIdle() const { return state_ == State::kEmpty && pending_ids_.empty(); }
 
  private:
   struct Session {
-    // The calls of the member that wait for other members. A member that waits does not expire.
+    // The member's pending JoinGroup and SyncGroup calls. A member that waits does not expire.
     std::optional<RequestId> join;
     std::optional<RequestId> sync;
     // True while the member has not asked for its assignment in the current generation.
@@ -96,7 +102,7 @@ class ClassicGroup {
               MonotonicTime now);
   void Replace(RequestId request, const v1::JoinGroupRequest& join, const std::string& old_id,
                const std::string& id, ClassicMember member, MonotonicTime now);
-  // Makes the call wait for the next generation.
+  // Delays the reply to a JoinGroup until the rebalance starts the next generation.
   void AwaitGeneration(RequestId request, const std::string& id, const std::string& reason,
                        MonotonicTime now);
   void Remove(const std::string& id, const std::string& reason);
@@ -120,13 +126,15 @@ class ClassicGroup {
   const CoordinatorConfig& config_;
   ClassicGeneration current_;
   State state_ = State::kEmpty;
-  // Has the same keys as `current_.members`.
+  // The session of each current member, by member id.
   std::map<std::string, Session> sessions_;
   // The ids that were sent with MEMBER_ID_REQUIRED, and the times at which they expire.
   std::map<std::string, MonotonicTime> pending_ids_;
-  // In kJoining, the end of the wait for members. Later, the end of the wait for their SyncGroup.
+  // The deadline for the members' JoinGroup calls in the state kJoining, and for their SyncGroup
+  // calls afterwards.
   MonotonicTime phase_ends_at_ = MonotonicTime::Never();
-  // Set while a group that was empty waits for more members.
+  // The end of the initial rebalance delay, during which a previously empty group waits for more
+  // members.
   std::optional<MonotonicTime> gathers_until_;
   Effects effects_;
 };

@@ -73,7 +73,7 @@ class ClassicHarness : public CoordinatorHarness {
     heartbeat.set_generation(generation);
     return CodeOf(Call(*classic, &ClassicCoordinator::Heartbeat, heartbeat));
   }
-  // Each leaver is a member id and an instance id.
+  // Sends a LeaveGroup. Each element of `leavers` is a member id and an instance id.
   RequestId Leave(const std::vector<std::pair<std::string, std::string>>& leavers) {
     v1::LeaveGroupRequest leave;
     leave.set_group("g");
@@ -92,7 +92,8 @@ class ClassicHarness : public CoordinatorHarness {
         .groups(0);
   }
 
-  // These two throw if the call has no such reply.
+  // CodeOf() returns the error code of a call, and Get() its response. Both throw if the call has
+  // no reply. Get() also throws for a response of another type.
   v1::ErrorCode CodeOf(RequestId request) const { return ErrorCodeOf(replies.at(request).status); }
   template <class Response>
   Response Get(RequestId request) const {

@@ -32,8 +32,8 @@ PartitionSet ExistingPartitions(const std::vector<Topic>& listed, const TopicVie
 }
 
 absl::Status InvalidSubscription(const std::string& problem) {
-  return MakeError(v1::INCONSISTENT_GROUP_PROTOCOL,
-                   absl::StrCat("the subscription of a classic member ", problem));
+  return MakeError(v1::INCONSISTENT_GROUP_PROTOCOL, "the subscription of a classic member ",
+                   problem);
 }
 
 }  // namespace

@@ -42,10 +42,12 @@ struct ConsumerAssignment {
   bool has_user_data = false;
 };
 
-// Empty bytes are an empty assignment. Returns INCONSISTENT_GROUP_PROTOCOL for invalid bytes.
+// Parses the assignment of a classic consumer. Empty bytes are an empty assignment. Returns
+// INCONSISTENT_GROUP_PROTOCOL for invalid bytes.
 absl::StatusOr<ConsumerAssignment> ReadAssignment(std::string_view bytes, const TopicView& topics);
 std::string WriteAssignment(const PartitionSet& partitions, const TopicView& topics);
-// Returns a result of WriteAssignment() with only the topics for which `keeps` returns true.
+// Filters an assignment that WriteAssignment() has serialized. The result has only the topics for
+// which `keeps` returns true.
 std::string FilterAssignment(std::string_view bytes,
                              const std::function<bool(const std::string&)>& keeps);
 

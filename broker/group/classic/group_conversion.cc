@@ -13,11 +13,10 @@ namespace conclave::group {
 namespace {
 
 absl::Status NotConvertible(const std::string& name, absl::string_view why) {
-  return MakeError(v1::INCONSISTENT_GROUP_PROTOCOL,
-                   absl::StrCat("group ", name,
-                                " uses Kafka's classic protocol and cannot change it while it has "
-                                "members, because ",
-                                why, ". Stop all members first, or choose another group"));
+  return MakeError(v1::INCONSISTENT_GROUP_PROTOCOL, "group ", name,
+                   " uses Kafka's classic protocol and cannot change it while it has "
+                   "members, because ",
+                   why, ". Stop all members first, or choose another group");
 }
 
 // Returns the name of a custom assignor that the group uses or may select; empty if there is none.
@@ -70,9 +69,9 @@ absl::StatusOr<std::map<std::string, Member>> ConvertedMembers(const std::string
     HoldUnlessTaken(members[id], assignment->partitions, taken);
   }
   if (!is_stable && !custom.empty()) {
-    return MakeError(v1::COORDINATOR_LOAD_IN_PROGRESS,
-                     absl::StrCat("group ", name, " may be rebalancing with the custom assignor ",
-                                  custom, ", and can change its protocol only afterwards; retry"));
+    return MakeError(v1::COORDINATOR_LOAD_IN_PROGRESS, "group ", name,
+                     " may be rebalancing with the custom assignor ", custom,
+                     ", and can change its protocol only afterwards; retry");
   }
   // A cooperative member reads its partitions during a rebalance, when it has no assignment. It may
   // also still be revoking partitions that are missing in its last assignment.
@@ -83,7 +82,7 @@ absl::StatusOr<std::map<std::string, Member>> ConvertedMembers(const std::string
   return members;
 }
 
-void WriteConsumerGroup(RecordWriter& writer, const std::string& name,
+void WriteConsumerGroup(GroupRecordWriter& writer, const std::string& name,
                         std::map<std::string, Member> members) {
   // The epoch must exceed all earlier epochs and generations, so that old commits stay fenced.
   Group header;
@@ -104,7 +103,8 @@ void WriteConsumerGroup(RecordWriter& writer, const std::string& name,
   }
 }
 
-void WriteClassicGroup(RecordWriter& writer, const std::string& name, const TopicView& topics) {
+void WriteClassicGroup(GroupRecordWriter& writer, const std::string& name,
+                       const TopicView& topics) {
   const Group& group = *writer.image().Find(name);
   ClassicGeneration generation;
   generation.number = group.epoch.value();

@@ -7,8 +7,8 @@
 #include "absl/status/statusor.h"
 #include "broker/group/classic_generation.h"
 #include "broker/group/coordinator_config.h"
+#include "broker/group/group_record_writer.h"
 #include "broker/group/image.h"
-#include "broker/group/record_writer.h"
 #include "broker/group/topic_view.h"
 
 // Converts a group with members between the types `classic` and `consumer`. Each member keeps its
@@ -29,11 +29,12 @@ absl::StatusOr<std::map<std::string, Member>> ConvertedMembers(const std::string
                                                                const CoordinatorConfig& config);
 
 // Replaces the stored generation of a group with the result of ConvertedMembers().
-void WriteConsumerGroup(RecordWriter& writer, const std::string& name,
+void WriteConsumerGroup(GroupRecordWriter& writer, const std::string& name,
                         std::map<std::string, Member> members);
 
-// Replaces the members of a group of type `consumer` with a generation. All must be classic.
-void WriteClassicGroup(RecordWriter& writer, const std::string& name, const TopicView& topics);
+// Replaces the members of a group of type `consumer` with the record of a classic generation. All
+// members must use the classic protocol.
+void WriteClassicGroup(GroupRecordWriter& writer, const std::string& name, const TopicView& topics);
 
 }  // namespace conclave::group
 

@@ -73,7 +73,7 @@ TEST_F(GroupConversionTest, MembersKeepGenerationAndPartitionsInBothDirections) 
   GroupImage image;
   image.Apply(RecordOfGeneration("g", group));
   for (const int32_t epoch : {8, 9}) {
-    RecordWriter writer(image, WallTime());
+    GroupRecordWriter writer(image, WallTime());
     WriteConsumerGroup(writer, "g", *Convert());
     EXPECT_EQ(image.Find("g")->type(), GroupType::kConsumer);
     EXPECT_EQ(image.Find("g")->epoch, GroupEpoch(epoch));
@@ -89,7 +89,7 @@ TEST_F(GroupConversionTest, MembersKeepGenerationAndPartitionsInBothDirections) 
 
 TEST_F(GroupConversionTest, TheRecordsOfBothDirectionsNeedLevel4) {
   GroupImage image;
-  RecordWriter writer(image, WallTime());
+  GroupRecordWriter writer(image, WallTime());
   WriteConsumerGroup(writer, "g", *Convert());
   WriteClassicGroup(writer, "g", topics);
   int refused = 0;

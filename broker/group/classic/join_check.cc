@@ -4,7 +4,6 @@
 #include <set>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "broker/group/classic/consumer_format.h"
 #include "broker/group/classic/protocol_selection.h"
 #include "broker/group/names.h"
@@ -27,25 +26,24 @@ size_t ProtocolBytes(const std::vector<MemberProtocol>& protocols) {
 absl::Status CheckProtocolType(const std::string& name, const std::string& of_group,
                                const std::string& of_member) {
   if (of_member == of_group) return absl::OkStatus();
-  return MakeError(v1::INCONSISTENT_GROUP_PROTOCOL,
-                   absl::StrCat("the members of group ", name, " have the protocol type ", of_group,
-                                ", not ", of_member, "; choose another group"));
+  return MakeError(v1::INCONSISTENT_GROUP_PROTOCOL, "the members of group ", name,
+                   " have the protocol type ", of_group, ", not ", of_member,
+                   "; choose another group");
 }
 
 absl::Status NoCommonProtocol(const std::string& name) {
   return MakeError(v1::INCONSISTENT_GROUP_PROTOCOL,
-                   absl::StrCat("the member has no protocol that all members of group ", name,
-                                " support; give all members a common assignment strategy"));
+                   "the member has no protocol that all members of group ", name,
+                   " support; give all members a common assignment strategy");
 }
 
 absl::Status CheckProtocolBytes(const std::string& name, size_t bytes,
                                 const CoordinatorConfig& config) {
   if (bytes <= config.max_classic_group_bytes) return absl::OkStatus();
-  return MakeError(
-      v1::GROUP_MAX_SIZE_REACHED,
-      absl::StrCat("the metadata of the members of group ", name, " would have ", bytes,
-                   " bytes, but the maximum is ", config.max_classic_group_bytes,
-                   "; use fewer members, topics or assignment strategies"));
+  return MakeError(v1::GROUP_MAX_SIZE_REACHED, "the metadata of the members of group ", name,
+                   " would have ", bytes, " bytes, but the maximum is ",
+                   config.max_classic_group_bytes,
+                   "; use fewer members, topics or assignment strategies");
 }
 
 }  // namespace
@@ -66,17 +64,16 @@ absl::StatusOr<ClassicMember> MemberOfJoin(const v1::JoinGroupRequest& join,
                                  : member.session_timeout;
   if (member.session_timeout < config.session_timeout_min ||
       member.session_timeout > config.session_timeout_max) {
-    return MakeError(v1::INVALID_SESSION_TIMEOUT,
-                     absl::StrCat("a session timeout of ", join.session_timeout_ms(),
-                                  " ms is not allowed; use a value from ",
-                                  config.session_timeout_min.milliseconds(), " to ",
-                                  config.session_timeout_max.milliseconds(), " ms"));
+    return MakeError(v1::INVALID_SESSION_TIMEOUT, "a session timeout of ",
+                     join.session_timeout_ms(), " ms is not allowed; use a value from ",
+                     config.session_timeout_min.milliseconds(), " to ",
+                     config.session_timeout_max.milliseconds(), " ms");
   }
   if (join.protocol_type().empty() || join.protocols().empty() ||
       join.protocols_size() > kMaxProtocolsOfMember) {
     return MakeError(v1::INCONSISTENT_GROUP_PROTOCOL,
-                     absl::StrCat("a member must send a protocol type and 1 to ",
-                                  kMaxProtocolsOfMember, " protocols"));
+                     "a member must send a protocol type and 1 to ", kMaxProtocolsOfMember,
+                     " protocols");
   }
   for (const v1::ClassicProtocol& protocol : join.protocols()) {
     RETURN_IF_ERROR(CheckNames("the name of a protocol", {protocol.name()}));
@@ -120,19 +117,17 @@ absl::Status CheckMemberFits(const std::string& name, const Group& group,
 absl::Status CheckRoomForMember(const std::string& name, size_t members,
                                 const CoordinatorConfig& config) {
   if (members < config.max_members_per_group) return absl::OkStatus();
-  return MakeError(v1::GROUP_MAX_SIZE_REACHED, absl::StrCat("group ", name, " has ", members,
-                                                            " members, which is the maximum"));
+  return MakeError(v1::GROUP_MAX_SIZE_REACHED, "group ", name, " has ", members,
+                   " members, which is the maximum");
 }
 
 absl::Status CheckLevelForMixedGroup(const std::string& name, const CoordinatorConfig& config) {
   const FeatureLevel level = config.feature_level();
   if (level >= kMixedGroupLevel) return absl::OkStatus();
-  return MakeError(
-      v1::INCONSISTENT_GROUP_PROTOCOL,
-      absl::StrCat("the members of group ", name,
+  return MakeError(v1::INCONSISTENT_GROUP_PROTOCOL, "the members of group ", name,
                    " use another group protocol. A group with both protocols needs feature level ",
                    kMixedGroupLevel, ", but the cluster has level ", level,
-                   ". Run 'conclave cluster upgrade', or stop all members first"));
+                   ". Run 'conclave cluster upgrade', or stop all members first");
 }
 
 v1::JoinGroupResponse MemberIdRequired(const std::string& id) {

@@ -12,8 +12,9 @@
 
 namespace conclave::group {
 
-// Returns the member that `join` describes, if the request is valid for some group. Errors:
-// INVALID_GROUP_ID, INVALID_SESSION_TIMEOUT, INCONSISTENT_GROUP_PROTOCOL, INVALID_REQUEST.
+// Validates a JoinGroup request without looking at the group's state, and returns the member that
+// it describes. Errors: INVALID_GROUP_ID, INVALID_SESSION_TIMEOUT, INCONSISTENT_GROUP_PROTOCOL,
+// INVALID_REQUEST.
 absl::StatusOr<ClassicMember> MemberOfJoin(const v1::JoinGroupRequest& join,
                                            const CoordinatorConfig& config);
 
@@ -24,8 +25,9 @@ absl::Status CheckMemberFits(const std::string& name, const ClassicGeneration& g
                              const std::string& protocol_type, const ClassicMember& member,
                              const std::string& known_id, const CoordinatorConfig& config);
 
-// Checks that a classic member may join a group of type `consumer`. Its classic members must meet
-// the same conditions, because the group becomes a classic one when its other members have left.
+// Checks that a classic member may join a group of type `consumer`. The conditions are those of a
+// classic group, because the group is converted to a classic group when its KIP-848 members have
+// left.
 absl::Status CheckMemberFits(const std::string& name, const Group& group,
                              const std::string& protocol_type, const ClassicMember& member,
                              const std::string& known_id, const CoordinatorConfig& config);

@@ -113,7 +113,7 @@ class RandomMigrationRun {
     client.sent_at = harness_.now.mono;
     if (client.kind == Kind::kPolling) {
       client.call =
-          harness_.Call(*harness_.adapter, &HeartbeatAdapter::Heartbeat,
+          harness_.Call(*harness_.adapter, &ConsumerHeartbeatAdapter::Heartbeat,
                         FullHeartbeat(client.id, client.instance, client.epoch, client.owned));
     } else if (client.phase == Phase::kJoin) {
       if (client.kind == Kind::kEager) client.owned.clear();

@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "absl/strings/match.h"
-#include "absl/strings/str_cat.h"
 #include "broker/kafka/admin/broker_settings.h"
 #include "broker/kafka/admin/config_resources.h"
 #include "broker/kafka/admin/topic_settings.h"
@@ -31,8 +30,7 @@ enum ConfigOperation : int8_t { kSet = 0, kDelete = 1, kAppend = 2, kSubtract = 
 constexpr char kCleanupPolicyDefault[] = "log.cleanup.policy";
 
 absl::Status MissingValue(const std::string& key) {
-  return MakeError(v1::INVALID_REQUEST,
-                   absl::StrCat("the value of ", ToValidUtf8(key), " must not be null"));
+  return MakeError(v1::INVALID_REQUEST, "the value of ", ToValidUtf8(key), " must not be null");
 }
 
 template <class Config>
@@ -40,8 +38,8 @@ absl::Status CheckDistinctKeys(const std::vector<Config>& configs) {
   std::set<std::string> keys;
   for (const Config& config : configs) {
     if (keys.insert(config.name).second) continue;
-    return MakeError(v1::INVALID_REQUEST, absl::StrCat("the request names the setting ",
-                                                       ToValidUtf8(config.name), " twice"));
+    return MakeError(v1::INVALID_REQUEST, "the request names the setting ",
+                     ToValidUtf8(config.name), " twice");
   }
   return absl::OkStatus();
 }
@@ -86,7 +84,7 @@ absl::Status AddChanges(const SettingsSchema& schema, SettingMap current, Altera
     }
     if (!given) return MissingValue(key);
     if (kind != kSet && kind != kAppend && kind != kSubtract) {
-      return MakeError(v1::INVALID_REQUEST, absl::StrCat("the operation for ", key, " is unknown"));
+      return MakeError(v1::INVALID_REQUEST, "the operation for ", key, " is unknown");
     }
     ASSIGN_OR_RETURN(std::string value, NativeSettingValue(key, given));
     if (kind != kSet) {
@@ -98,14 +96,14 @@ absl::Status AddChanges(const SettingsSchema& schema, SettingMap current, Altera
 }
 
 Future<absl::Status> Send(const Method<v1::AlterConfigsRequest, v1::AlterConfigsResponse>& method,
-                          v1::AlterConfigsRequest native, Exchange& exchange) {
+                          v1::AlterConfigsRequest native, KafkaExchange& exchange) {
   if (native.set().empty() && native.unset().empty() && !native.resets_others())
     co_return absl::OkStatus();
   const auto result = co_await exchange.Call(method, std::move(native));
   co_return result.status();
 }
 
-Future<absl::Status> AlterTopic(Alteration alteration, Exchange& exchange) {
+Future<absl::Status> AlterTopic(Alteration alteration, KafkaExchange& exchange) {
   v1::AlterConfigsRequest& native = alteration.native;
   v1::DescribeTopicsRequest describe;
   describe.add_names(NativeTopicName(native.name()));
@@ -128,7 +126,7 @@ Future<absl::Status> AlterTopic(Alteration alteration, Exchange& exchange) {
 
 // The controller refuses a default for the topics of one broker. But the tests of librdkafka need
 // this one to succeed. Ignoring a policy that includes deletion cannot lose records.
-void IgnoreCleanupPolicyOfBroker(v1::AlterConfigsRequest& native, Exchange& exchange) {
+void IgnoreCleanupPolicyOfBroker(v1::AlterConfigsRequest& native, KafkaExchange& exchange) {
   const auto policy = native.set().find(kCleanupPolicyDefault);
   if (native.name().empty() || policy == native.set().end() ||
       !absl::StrContains(policy->second, "delete"))
@@ -139,7 +137,7 @@ void IgnoreCleanupPolicyOfBroker(v1::AlterConfigsRequest& native, Exchange& exch
       "the cluster or for a topic");
 }
 
-Future<absl::Status> AlterBroker(Alteration alteration, Exchange& exchange) {
+Future<absl::Status> AlterBroker(Alteration alteration, KafkaExchange& exchange) {
   SettingMap current = {
       {kCleanupPolicyDefault, *ClusterSettings().Find(kCleanupPolicyDefault)->default_value}};
   for (const Alteration::Operation& operation : alteration.operations) {
@@ -181,7 +179,7 @@ absl::Status TranslateLoggers(Alteration& alteration) {
   return absl::OkStatus();
 }
 
-absl::Status CheckPermission(const Alteration& alteration, Exchange& exchange) {
+absl::Status CheckPermission(const Alteration& alteration, KafkaExchange& exchange) {
   v1::ResourceType type = v1::RESOURCE_TYPE_CLUSTER;
   if (alteration.type == kTopicResource) {
     type = v1::RESOURCE_TYPE_TOPIC;
@@ -197,7 +195,7 @@ absl::Status CheckPermission(const Alteration& alteration, Exchange& exchange) {
 
 template <class Resource>
 Future<absl::Status> AlterResource(const Resource& resource, bool validate_only,
-                                   Exchange& exchange) {
+                                   KafkaExchange& exchange) {
   Alteration alteration = AlterationOf(resource, validate_only);
   absl::Status status = CheckPermission(alteration, exchange);
   status.Update(CheckDistinctKeys(resource.configs));
@@ -214,7 +212,7 @@ Future<absl::Status> AlterResource(const Resource& resource, bool validate_only,
 }
 
 template <class Request>
-Future<typename Request::Response> AlterResources(Request request, Exchange& exchange) {
+Future<typename Request::Response> AlterResources(Request request, KafkaExchange& exchange) {
   typename Request::Response response;
   std::map<std::pair<int8_t, std::string>, int> times_named;
   for (const auto& asked : request.resources) {
@@ -236,12 +234,13 @@ Future<typename Request::Response> AlterResources(Request request, Exchange& exc
 
 }  // namespace
 
-Future<AlterConfigsResponse> HandleAlterConfigs(AlterConfigsRequest request, Exchange& exchange) {
+Future<AlterConfigsResponse> HandleAlterConfigs(AlterConfigsRequest request,
+                                                KafkaExchange& exchange) {
   return AlterResources(std::move(request), exchange);
 }
 
 Future<IncrementalAlterConfigsResponse> HandleIncrementalAlterConfigs(
-    IncrementalAlterConfigsRequest request, Exchange& exchange) {
+    IncrementalAlterConfigsRequest request, KafkaExchange& exchange) {
   return AlterResources(std::move(request), exchange);
 }
 

@@ -25,7 +25,7 @@ std::vector<DescribedSetting> DescribeBrokerSettings(const v1::DescribeBrokerRes
 // Returns log.level as the level of Kafka's root logger. A broker has no other loggers.
 DescribedSetting DescribeRootLogger(const v1::DescribeBrokerResponse& broker);
 
-// Returns the value of log.level for a level of Kafka's loggers. Returns INVALID_CONFIG for an
+// Returns the value of log.level that corresponds to a Log4j level. Returns INVALID_CONFIG for an
 // unknown level.
 absl::StatusOr<std::string> NativeLogLevel(const std::string& level);
 

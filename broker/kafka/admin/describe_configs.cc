@@ -30,7 +30,7 @@ using DescribedSettings = absl::StatusOr<std::vector<DescribedSetting>>;
 constexpr size_t kMaxDescribedResources = 20'000;
 
 // Kafka's tools expect that advertised.listeners has the address that they use, in Kafka's form.
-void ShowAdvertisedListener(Exchange& exchange, std::vector<DescribedSetting>& settings) {
+void ShowAdvertisedListener(KafkaExchange& exchange, std::vector<DescribedSetting>& settings) {
   const Environment& broker = exchange.environment();
   const auto address = broker.addresses.Find(broker.self, exchange.context().listener);
   for (DescribedSetting& setting : settings) {
@@ -48,13 +48,12 @@ void ShowAdvertisedListener(Exchange& exchange, std::vector<DescribedSetting>& s
 
 // Describes a broker or its loggers. The broker with the empty name stands for the cluster.
 Future<DescribedSettings> SettingsOfBroker(const DescribeConfigsRequest::Resource& asked,
-                                           Exchange& exchange) {
+                                           KafkaExchange& exchange) {
   const bool is_cluster = asked.resource_type == kBrokerResource && asked.resource_name.empty();
   const std::string self = ToString(exchange.environment().self);
   if (!is_cluster && asked.resource_name != self) {
-    co_return MakeError(v1::INVALID_REQUEST, absl::StrCat("this is broker ", self, "; ask broker ",
-                                                          NativeTopicName(asked.resource_name),
-                                                          " itself for its settings"));
+    co_return MakeError(v1::INVALID_REQUEST, "this is broker ", self, "; ask broker ",
+                        NativeTopicName(asked.resource_name), " itself for its settings");
   }
   v1::DescribeBrokerRequest request;
   request.set_with_settings(true);
@@ -71,7 +70,7 @@ Future<DescribedSettings> SettingsOfBroker(const DescribeConfigsRequest::Resourc
   co_return settings;
 }
 
-Future<DescribedSettings> SettingsOfGroup(const std::string& group, Exchange& exchange) {
+Future<DescribedSettings> SettingsOfGroup(const std::string& group, KafkaExchange& exchange) {
   v1::DescribeGroupConfigsRequest request;
   request.set_group(ToValidUtf8(group));
   const auto described =
@@ -150,13 +149,13 @@ bool IsKnownResource(int8_t type) {
 }
 
 // A request for all types leaves the groups out if the user may not list them.
-bool ListsGroups(const std::vector<int8_t>& types, Exchange& exchange) {
+bool ListsGroups(const std::vector<int8_t>& types, KafkaExchange& exchange) {
   if (!types.empty()) return std::ranges::count(types, kGroupResource) > 0;
   return exchange.connection().access.permissions().Allows(v1::ACL_OPERATION_DESCRIBE_CONFIGS,
                                                            v1::RESOURCE_TYPE_CLUSTER, "");
 }
 
-Future<absl::Status> AddGroupsWithSettings(Exchange& exchange,
+Future<absl::Status> AddGroupsWithSettings(KafkaExchange& exchange,
                                            ListConfigResourcesResponse& response) {
   v1::DescribeBrokerRequest request;
   request.set_with_settings(true);
@@ -170,12 +169,12 @@ Future<absl::Status> AddGroupsWithSettings(Exchange& exchange,
 }  // namespace
 
 Future<DescribeConfigsResponse> HandleDescribeConfigs(DescribeConfigsRequest request,
-                                                      Exchange& exchange) {
+                                                      KafkaExchange& exchange) {
   DescribeConfigsResponse response;
   if (request.resources.size() > kMaxDescribedResources) {
-    exchange.CloseConnection(
-        MakeError(v1::INVALID_REQUEST, absl::StrCat("one DescribeConfigs request can name at most ",
-                                                    kMaxDescribedResources, " resources")));
+    exchange.CloseConnection(MakeError(v1::INVALID_REQUEST,
+                                       "one DescribeConfigs request can name at most ",
+                                       kMaxDescribedResources, " resources"));
     co_return response;
   }
   RemoveRepeatedResources(request.resources);
@@ -211,7 +210,7 @@ Future<DescribeConfigsResponse> HandleDescribeConfigs(DescribeConfigsRequest req
 }
 
 Future<ListConfigResourcesResponse> HandleListConfigResources(ListConfigResourcesRequest request,
-                                                              Exchange& exchange) {
+                                                              KafkaExchange& exchange) {
   ListConfigResourcesResponse response;
   // Version 0 lists only the subscriptions to metrics of clients. There are none.
   if (exchange.version() == 0) co_return response;

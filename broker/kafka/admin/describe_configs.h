@@ -1,7 +1,7 @@
 #ifndef CONCLAVE_BROKER_KAFKA_ADMIN_DESCRIBE_CONFIGS_H_
 #define CONCLAVE_BROKER_KAFKA_ADMIN_DESCRIBE_CONFIGS_H_
 
-#include "broker/kafka/exchange/exchange.h"
+#include "broker/kafka/exchange/kafka_exchange.h"
 #include "common/base/executor/future.h"
 #include "common/data/kafka/messages/describe_configs.h"
 #include "common/data/kafka/messages/list_config_resources.h"
@@ -10,11 +10,11 @@ namespace conclave::kafka {
 
 // Describes the settings of topics, of groups, of the cluster, and of this broker.
 Future<DescribeConfigsResponse> HandleDescribeConfigs(DescribeConfigsRequest request,
-                                                      Exchange& exchange);
+                                                      KafkaExchange& exchange);
 
-// Lists the topics and the brokers, which are the resources that have settings here (KIP-1142).
+// Lists the resources that have settings: topics, brokers and groups (KIP-1142).
 Future<ListConfigResourcesResponse> HandleListConfigResources(ListConfigResourcesRequest request,
-                                                              Exchange& exchange);
+                                                              KafkaExchange& exchange);
 
 }  // namespace conclave::kafka
 

@@ -20,7 +20,7 @@ size_t CountMovedReplicas(const AlterReplicaLogDirsRequest& request) {
   return count;
 }
 
-Future<absl::StatusOr<v1::DescribeBrokerResponse>> DescribeBrokerForMoves(Exchange& exchange) {
+Future<absl::StatusOr<v1::DescribeBrokerResponse>> DescribeBrokerForMoves(KafkaExchange& exchange) {
   const absl::Status allowed = exchange.connection().access.permissions().Check(
       v1::ACL_OPERATION_ALTER, v1::RESOURCE_TYPE_CLUSTER, "");
   if (!allowed.ok()) co_return allowed;
@@ -40,7 +40,7 @@ ErrorCode CheckTargetDirectory(const absl::StatusOr<v1::DescribeBrokerResponse>&
 }
 
 Future<ErrorCode> MoveToDirectory(const std::string& topic, int32_t partition,
-                                  const std::string& path, Exchange& exchange) {
+                                  const std::string& path, KafkaExchange& exchange) {
   const int32_t self = exchange.environment().self.value();
   v1::ReassignPartitionsRequest native;
   native.set_topic(NativeTopicName(topic));
@@ -60,7 +60,7 @@ Future<ErrorCode> MoveToDirectory(const std::string& topic, int32_t partition,
 }  // namespace
 
 Future<AlterReplicaLogDirsResponse> HandleAlterReplicaLogDirs(AlterReplicaLogDirsRequest request,
-                                                              Exchange& exchange) {
+                                                              KafkaExchange& exchange) {
   AlterReplicaLogDirsResponse response;
   exchange.CloseConnection(CheckItemCount(CountMovedReplicas(request)));
   if (!exchange.close_reason().ok()) co_return response;

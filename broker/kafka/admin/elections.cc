@@ -19,7 +19,7 @@ constexpr int8_t kUncleanElection = 1;
 // partition.
 Future<ElectLeadersResponse::Topic> ElectInTopic(const ElectLeadersRequest& request,
                                                  const ElectLeadersRequest::Topic& asked,
-                                                 Exchange& exchange) {
+                                                 KafkaExchange& exchange) {
   ElectLeadersResponse::Topic topic;
   topic.topic = asked.topic;
   const bool is_preferred = request.election_type == kPreferredElection;
@@ -59,7 +59,8 @@ std::vector<ElectLeadersRequest::Topic> PartitionsToElect(const v1::GetMetadataR
 
 }  // namespace
 
-Future<ElectLeadersResponse> HandleElectLeaders(ElectLeadersRequest request, Exchange& exchange) {
+Future<ElectLeadersResponse> HandleElectLeaders(ElectLeadersRequest request,
+                                                KafkaExchange& exchange) {
   ElectLeadersResponse response;
   if (request.election_type != kPreferredElection && request.election_type != kUncleanElection) {
     response.error_code = exchange.Report(ErrorCode::kInvalidRequest);

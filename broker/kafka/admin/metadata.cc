@@ -52,7 +52,7 @@ MetadataResponse::Partition ToMetadataPartition(const v1::PartitionMetadata& nat
 }
 
 MetadataResponse::Topic ToMetadataTopic(const v1::TopicMetadata& native,
-                                        const std::set<int32_t>& brokers, Exchange& exchange) {
+                                        const std::set<int32_t>& brokers, KafkaExchange& exchange) {
   MetadataResponse::Topic topic;
   topic.name = native.name().empty() ? std::nullopt : std::optional(native.name());
   topic.topic_id = TopicIdOf(native.topic_id());
@@ -66,7 +66,7 @@ MetadataResponse::Topic ToMetadataTopic(const v1::TopicMetadata& native,
   return topic;
 }
 
-void AddInvalidTopics(const MetadataRequest& request, Exchange& exchange,
+void AddInvalidTopics(const MetadataRequest& request, KafkaExchange& exchange,
                       MetadataResponse& response) {
   if (!request.topics) return;
   for (const MetadataRequest::Topic& asked : *request.topics) {
@@ -99,7 +99,7 @@ std::string ClusterIdText(const std::string& bytes) {
   return ClusterId::FromBytes(bytes).value_or(ClusterId()).ToString();
 }
 
-Future<absl::Status> AddFencedBrokers(Exchange& exchange, DescribeClusterResponse& response) {
+Future<absl::Status> AddFencedBrokers(KafkaExchange& exchange, DescribeClusterResponse& response) {
   v1::DescribeClusterRequest request;
   const auto cluster = co_await exchange.Call(admin_methods::kDescribeCluster, std::move(request));
   // Kafka answers this request without any permission. A client that may not describe the cluster
@@ -148,7 +148,7 @@ bool AddToPage(const MetadataResponse::Topic& topic, int32_t first, int32_t& roo
 
 }  // namespace
 
-Future<MetadataResponse> HandleMetadata(MetadataRequest request, Exchange& exchange) {
+Future<MetadataResponse> HandleMetadata(MetadataRequest request, KafkaExchange& exchange) {
   MetadataResponse response;
   exchange.CloseConnection(CheckItemCount(request.topics ? request.topics->size() : 0));
   if (!exchange.close_reason().ok()) co_return response;
@@ -183,7 +183,7 @@ Future<MetadataResponse> HandleMetadata(MetadataRequest request, Exchange& excha
 }
 
 Future<DescribeTopicPartitionsResponse> HandleDescribeTopicPartitions(
-    DescribeTopicPartitionsRequest request, Exchange& exchange) {
+    DescribeTopicPartitionsRequest request, KafkaExchange& exchange) {
   MetadataRequest lookup;
   lookup.allow_auto_topic_creation = false;
   lookup.include_topic_authorized_operations = true;
@@ -204,7 +204,7 @@ Future<DescribeTopicPartitionsResponse> HandleDescribeTopicPartitions(
 }
 
 Future<DescribeClusterResponse> HandleDescribeCluster(DescribeClusterRequest request,
-                                                      Exchange& exchange) {
+                                                      KafkaExchange& exchange) {
   DescribeClusterResponse response;
   response.endpoint_type = request.endpoint_type;
   if (request.endpoint_type != kBrokerEndpoints) {

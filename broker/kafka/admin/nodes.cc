@@ -56,7 +56,7 @@ DescribeQuorumResponse::Replica ToQuorumReplica(const v1::QuorumMember& member, 
   return replica;
 }
 
-void RefuseQuorumPartitions(const DescribeQuorumRequest& request, Exchange& exchange,
+void RefuseQuorumPartitions(const DescribeQuorumRequest& request, KafkaExchange& exchange,
                             DescribeQuorumResponse& response) {
   for (const DescribeQuorumRequest::Topic& asked : request.topics) {
     response.topics.emplace_back().topic_name = asked.topic_name;
@@ -94,7 +94,7 @@ void FillQuorum(const v1::DescribeQuorumResponse& quorum, WallTime now,
 }  // namespace
 
 Future<DescribeLogDirsResponse> HandleDescribeLogDirs(DescribeLogDirsRequest request,
-                                                      Exchange& exchange) {
+                                                      KafkaExchange& exchange) {
   DescribeLogDirsResponse response;
   v1::DescribeBrokerRequest with_logs;
   with_logs.set_with_logs(true);
@@ -118,7 +118,7 @@ Future<DescribeLogDirsResponse> HandleDescribeLogDirs(DescribeLogDirsRequest req
 }
 
 Future<DescribeQuorumResponse> HandleDescribeQuorum(DescribeQuorumRequest request,
-                                                    Exchange& exchange) {
+                                                    KafkaExchange& exchange) {
   DescribeQuorumResponse response;
   const auto& topics = request.topics;
   exchange.SetError(response,
@@ -137,7 +137,7 @@ Future<DescribeQuorumResponse> HandleDescribeQuorum(DescribeQuorumRequest reques
 }
 
 Future<UnregisterBrokerResponse> HandleUnregisterBroker(UnregisterBrokerRequest request,
-                                                        Exchange& exchange) {
+                                                        KafkaExchange& exchange) {
   v1::UnregisterBrokerRequest native;
   native.set_broker_id(request.broker_id);
   const auto result = co_await exchange.Call(admin_methods::kUnregisterBroker, std::move(native));

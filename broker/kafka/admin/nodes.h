@@ -1,7 +1,7 @@
 #ifndef CONCLAVE_BROKER_KAFKA_ADMIN_NODES_H_
 #define CONCLAVE_BROKER_KAFKA_ADMIN_NODES_H_
 
-#include "broker/kafka/exchange/exchange.h"
+#include "broker/kafka/exchange/kafka_exchange.h"
 #include "common/base/executor/future.h"
 #include "common/data/kafka/messages/describe_log_dirs.h"
 #include "common/data/kafka/messages/describe_quorum.h"
@@ -9,16 +9,16 @@
 
 namespace conclave::kafka {
 
-// Describes the data directory of this broker and the logs in it.
+// Describes the data directories of this broker and the logs in them.
 Future<DescribeLogDirsResponse> HandleDescribeLogDirs(DescribeLogDirsRequest request,
-                                                      Exchange& exchange);
+                                                      KafkaExchange& exchange);
 
 // Describes the controllers as Kafka's partition __cluster_metadata-0. Raft's term is its epoch.
 Future<DescribeQuorumResponse> HandleDescribeQuorum(DescribeQuorumRequest request,
-                                                    Exchange& exchange);
+                                                    KafkaExchange& exchange);
 
 Future<UnregisterBrokerResponse> HandleUnregisterBroker(UnregisterBrokerRequest request,
-                                                        Exchange& exchange);
+                                                        KafkaExchange& exchange);
 
 }  // namespace conclave::kafka
 

@@ -7,7 +7,6 @@
 #include <utility>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "broker/kafka/exchange/conversions.h"
 #include "common/base/error/error.h"
 #include "common/network/rpc/admin_methods.h"
@@ -39,8 +38,8 @@ absl::StatusOr<const v1::PartitionDescription*> FindDescribed(
   const v1::TopicDescription& topic = found->topics(0);
   if (topic.has_error()) return StatusFromError(topic.error());
   if (index >= 0 && index < topic.partitions_size()) return &topic.partitions(index);
-  return MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION,
-                   absl::StrCat("topic ", topic.name(), " has no partition ", index));
+  return MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION, "topic ", topic.name(), " has no partition ",
+                   index);
 }
 
 absl::Status CheckTarget(const std::vector<int32_t>& target,
@@ -51,14 +50,14 @@ absl::Status CheckTarget(const std::vector<int32_t>& target,
   const size_t present = ReplicasWithout(partition, partition.removing()).size();
   if (may_change_count || target.size() == present) return absl::OkStatus();
   return MakeError(v1::INVALID_REPLICATION_FACTOR,
-                   absl::StrCat("the request does not allow to change the number of replicas from ",
-                                present, " to ", target.size()));
+                   "the request does not allow to change the number of replicas from ", present,
+                   " to ", target.size());
 }
 
 Future<ReassignmentResult> Reassign(const Reassignments& request, const std::string& topic,
                                     const Reassignments::Partition& asked,
                                     const absl::StatusOr<v1::DescribeTopicsResponse>& found,
-                                    Exchange& exchange) {
+                                    KafkaExchange& exchange) {
   ReassignmentResult result;
   result.partition_index = asked.partition_index;
   const auto described = FindDescribed(found, asked.partition_index);
@@ -109,7 +108,7 @@ void AddMovingPartitions(const v1::TopicDescription& described, const std::set<i
 }  // namespace
 
 Future<AlterPartitionReassignmentsResponse> HandleAlterPartitionReassignments(
-    AlterPartitionReassignmentsRequest request, Exchange& exchange) {
+    AlterPartitionReassignmentsRequest request, KafkaExchange& exchange) {
   AlterPartitionReassignmentsResponse response;
   response.allow_replication_factor_change = request.allow_replication_factor_change;
   absl::Status valid = exchange.connection().access.permissions().Check(
@@ -133,7 +132,7 @@ Future<AlterPartitionReassignmentsResponse> HandleAlterPartitionReassignments(
 }
 
 Future<ListPartitionReassignmentsResponse> HandleListPartitionReassignments(
-    ListPartitionReassignmentsRequest request, Exchange& exchange) {
+    ListPartitionReassignmentsRequest request, KafkaExchange& exchange) {
   ListPartitionReassignmentsResponse response;
   std::map<std::string, std::set<int32_t>> wanted;
   for (size_t i = 0; request.topics && i < request.topics->size(); ++i) {

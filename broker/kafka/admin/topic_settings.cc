@@ -107,8 +107,7 @@ std::vector<DescribedSetting> DescribeTopicSettings(const SettingMap& given,
 absl::StatusOr<std::string> NativeSettingValue(const std::string& key,
                                                const std::optional<std::string>& value) {
   if (!value) {
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat("the value of ", ToValidUtf8(key), " must not be null"));
+    return MakeError(v1::INVALID_CONFIG, "the value of ", ToValidUtf8(key), " must not be null");
   }
   const std::string text(absl::StripAsciiWhitespace(ToValidUtf8(*value)));
   if (IsListSetting(key)) return absl::StrJoin(ItemsOf(text), ",");
@@ -121,8 +120,8 @@ absl::StatusOr<std::string> NativeSettingValue(const std::string& key,
 absl::StatusOr<std::string> ChangedList(const std::string& key, const std::string& list,
                                         const std::string& change, bool add) {
   if (!IsListSetting(key)) {
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat(key, " is no list, so items cannot be appended or subtracted"));
+    return MakeError(v1::INVALID_CONFIG, key,
+                     " is no list, so items cannot be appended or subtracted");
   }
   std::vector<std::string> items = ItemsOf(list);
   for (const std::string& item : ItemsOf(change)) {

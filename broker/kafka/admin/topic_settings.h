@@ -34,7 +34,8 @@ struct DescribedSetting : ConfigValue {
   int8_t type = 0;
   std::string documentation;
   bool is_read_only = false;
-  // All values of the setting, in the order of their priority. A default may have another key.
+  // All values of the setting, in the order of their priority. The name of a default may differ
+  // from the name of the topic setting.
   std::vector<ConfigValue> synonyms = {};
 };
 
@@ -47,8 +48,9 @@ DescribedSetting DescribeSetting(const SettingDefinition& definition,
 std::vector<DescribedSetting> DescribeTopicSettings(const SettingMap& given,
                                                     const SettingMap& defaults, size_t replicas);
 
-// Returns the value for a native request. Kafka ignores spaces around a value and around the items
-// of a list, and the case of a boolean. Returns INVALID_CONFIG for null.
+// Normalizes a setting value from a Kafka client for Conclave's own API. Kafka ignores spaces
+// around a value and around the items of a list, and the case of a boolean. Returns INVALID_CONFIG
+// for null.
 absl::StatusOr<std::string> NativeSettingValue(const std::string& key,
                                                const std::optional<std::string>& value);
 

@@ -8,7 +8,6 @@
 #include <utility>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "broker/kafka/admin/topic_settings.h"
 #include "broker/kafka/exchange/conversions.h"
 #include "common/base/bytes/utf8.h"
@@ -105,7 +104,7 @@ void RepeatGivenValues(const CreateTopicsRequest::Topic& asked,
 // Returns each topic of a request once. One that is named twice has an error, and is not deleted.
 std::vector<DeleteTopicsResponse::Topic> TopicsToDelete(
     std::vector<DeleteTopicsRequest::Topic> asked, const std::vector<std::string>& names,
-    Exchange& exchange) {
+    KafkaExchange& exchange) {
   for (const std::string& name : names) asked.emplace_back().name = name;
   std::vector<DeleteTopicsResponse::Topic> topics;
   std::map<std::pair<std::optional<std::string>, TopicId>, size_t> places;
@@ -122,7 +121,7 @@ std::vector<DeleteTopicsResponse::Topic> TopicsToDelete(
 }
 
 // Sets the names of the topics that the request gives by their ids, or their errors.
-Future<absl::Status> ResolveTopicIds(Exchange& exchange, DeleteTopicsResponse& response) {
+Future<absl::Status> ResolveTopicIds(KafkaExchange& exchange, DeleteTopicsResponse& response) {
   v1::GetMetadataRequest lookup;
   std::vector<DeleteTopicsResponse::Topic*> by_id;
   for (DeleteTopicsResponse::Topic& topic : response.responses) {
@@ -148,7 +147,7 @@ Future<absl::Status> ResolveTopicIds(Exchange& exchange, DeleteTopicsResponse& r
 // The native request succeeds if the topic has the number of partitions already. Kafka's fails.
 Future<absl::Status> AddPartitions(const CreatePartitionsRequest& request,
                                    const CreatePartitionsRequest::Topic& asked,
-                                   Exchange& exchange) {
+                                   KafkaExchange& exchange) {
   const absl::Status allowed = exchange.connection().access.permissions().Check(
       v1::ACL_OPERATION_ALTER, v1::RESOURCE_TYPE_TOPIC, asked.name);
   if (!allowed.ok()) co_return allowed;
@@ -160,8 +159,8 @@ Future<absl::Status> AddPartitions(const CreatePartitionsRequest& request,
   if (!found.ok()) co_return found.status();
   if (found->topics(0).has_error()) co_return StatusFromError(found->topics(0).error());
   if (found->topics(0).partitions_size() == asked.count) {
-    co_return MakeError(v1::INVALID_PARTITIONS, absl::StrCat("topic ", asked.name, " already has ",
-                                                             asked.count, " partitions"));
+    co_return MakeError(v1::INVALID_PARTITIONS, "topic ", asked.name, " already has ", asked.count,
+                        " partitions");
   }
   if (asked.assignments && asked.assignments->empty() &&
       asked.count > found->topics(0).partitions_size()) {
@@ -184,12 +183,12 @@ Future<absl::Status> AddPartitions(const CreatePartitionsRequest& request,
 
 }  // namespace
 
-Future<CreateTopicsResponse> HandleCreateTopics(CreateTopicsRequest request, Exchange& exchange) {
+Future<CreateTopicsResponse> HandleCreateTopics(CreateTopicsRequest request,
+                                                KafkaExchange& exchange) {
   CreateTopicsResponse response;
   if (request.topics.size() > kMaxCreatedTopics) {
-    exchange.CloseConnection(
-        MakeError(v1::INVALID_REQUEST,
-                  absl::StrCat("one request can create at most ", kMaxCreatedTopics, " topics")));
+    exchange.CloseConnection(MakeError(v1::INVALID_REQUEST, "one request can create at most ",
+                                       kMaxCreatedTopics, " topics"));
     co_return response;
   }
   const std::set<std::string> repeated = RemoveRepetitions(request.topics);
@@ -222,7 +221,8 @@ Future<CreateTopicsResponse> HandleCreateTopics(CreateTopicsRequest request, Exc
   co_return response;
 }
 
-Future<DeleteTopicsResponse> HandleDeleteTopics(DeleteTopicsRequest request, Exchange& exchange) {
+Future<DeleteTopicsResponse> HandleDeleteTopics(DeleteTopicsRequest request,
+                                                KafkaExchange& exchange) {
   DeleteTopicsResponse response;
   response.responses = TopicsToDelete(std::move(request.topics), request.topic_names, exchange);
   const absl::Status resolved = co_await ResolveTopicIds(exchange, response);
@@ -251,7 +251,7 @@ Future<DeleteTopicsResponse> HandleDeleteTopics(DeleteTopicsRequest request, Exc
 }
 
 Future<CreatePartitionsResponse> HandleCreatePartitions(CreatePartitionsRequest request,
-                                                        Exchange& exchange) {
+                                                        KafkaExchange& exchange) {
   CreatePartitionsResponse response;
   const std::set<std::string> repeated = RemoveRepetitions(request.topics);
   for (const CreatePartitionsRequest::Topic& asked : request.topics) {

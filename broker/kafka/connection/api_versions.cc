@@ -25,7 +25,7 @@ bool IsSoftwareName(const std::string& text) {
 }
 
 // Returns false if the request is not valid.
-bool ReadLibrary(int16_t version, Reader& body, ConnectionAccess& access) {
+bool ReadLibrary(int16_t version, Reader& body, ConnectionAuthState& access) {
   if (version < kFirstWithSoftwareName) return true;
   ApiVersionsRequest request;
   if (!ReadMessage(body, version, request).ok() || !IsSoftwareName(request.client_software_name) ||

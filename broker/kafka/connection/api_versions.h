@@ -2,7 +2,7 @@
 #define CONCLAVE_BROKER_KAFKA_CONNECTION_API_VERSIONS_H_
 
 #include "broker/kafka/exchange/api_table.h"
-#include "broker/kafka/exchange/exchange.h"
+#include "broker/kafka/exchange/kafka_exchange.h"
 #include "common/base/buffer/buffer.h"
 #include "common/data/kafka/frame.h"
 #include "common/data/kafka/reader.h"

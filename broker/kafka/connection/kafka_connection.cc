@@ -108,17 +108,14 @@ absl::Status KafkaConnection::ReadHeader(Arrived& request) const {
   request.api = shared_.apis.Find(key);
   const std::string name = absl::StrCat(ApiName(key), " (API key ", header.api_key, ")");
   if (request.api == nullptr) {
-    return MakeError(v1::UNSUPPORTED_VERSION,
-                     absl::StrCat("Conclave does not serve the request ", name,
-                                  "; docs/kafka.md lists the features that are missing"));
+    return MakeError(v1::UNSUPPORTED_VERSION, "Conclave does not serve the request ", name,
+                     "; docs/kafka.md lists the features that are missing");
   }
   const Api& api = *FindApi(header.api_key);
   if (api.HasVersion(header.api_version)) return absl::OkStatus();
-  return MakeError(
-      v1::UNSUPPORTED_VERSION,
-      absl::StrCat("the client has sent version ", header.api_version, " of ", name,
-                   ", but the broker serves the versions ", api.min_version, " to ",
-                   api.max_version, ". Let the client ask for the versions, or upgrade it"));
+  return MakeError(v1::UNSUPPORTED_VERSION, "the client has sent version ", header.api_version,
+                   " of ", name, ", but the broker serves the versions ", api.min_version, " to ",
+                   api.max_version, ". Let the client ask for the versions, or upgrade it");
 }
 
 void KafkaConnection::OnHalfClose() {
@@ -177,7 +174,7 @@ void KafkaConnection::AbandonFirst() {
 
 absl::Status KafkaConnection::FinishFirst() {
   Running& first = running_.front();
-  const Exchange& exchange = first.exchange;
+  const KafkaExchange& exchange = first.exchange;
   last_request_ended_ = Now();
   shared_.statistics.Finished(first.key, last_request_ended_ - first.start, exchange.first_error());
   RETURN_IF_ERROR(exchange.close_reason());
@@ -214,7 +211,7 @@ Duration KafkaConnection::ThrottleTime(ApiKey key) {
   const Duration debt = state_.access.ThrottleTime(key);
   if (key != ApiKey::kProduce || debt <= Duration() || !running_.empty()) return debt;
   return std::max(std::min(debt, produces_again_at_ - Now()),
-                  debt - Exchange::kLongestProduceThrottle);
+                  debt - KafkaExchange::kLongestProduceThrottle);
 }
 
 bool KafkaConnection::IsGivenUp(const Arrived& request) const {

@@ -12,9 +12,9 @@
 
 #include "absl/status/status.h"
 #include "broker/kafka/connection/kafka_statistics.h"
-#include "broker/kafka/connection/request_memory.h"
+#include "broker/kafka/connection/request_memory_limiter.h"
 #include "broker/kafka/exchange/api_table.h"
-#include "broker/kafka/exchange/exchange.h"
+#include "broker/kafka/exchange/kafka_exchange.h"
 #include "common/base/buffer/buffer.h"
 #include "common/data/kafka/frame.h"
 #include "common/data/kafka/reader.h"
@@ -35,16 +35,18 @@ class KafkaConnection : private StreamHandler {
   static constexpr size_t kMaxRequests = 64;
   static constexpr size_t kMaxRequestBytes = size_t{16} << 20;
 
-  // The references must outlive the connection.
+  // The objects that all connections of a KafkaServer share. The references must outlive the
+  // connection.
   struct Shared {
     Environment& environment;
     const ApiTable& apis;
-    RequestMemory& memory;
+    RequestMemoryLimiter& memory;
     KafkaStatistics& statistics;
     // Called after held_bytes() has changed, with its previous value. May destroy any connection.
     std::function<void(const KafkaConnection&, size_t before)> on_held;
   };
-  // Called once; it must destroy the connection. The reason is absent if the client has closed it.
+  // Called once when the connection ends; it must destroy the connection. The reason is absent if
+  // the client has closed it.
   using OnEnd = std::function<void(std::optional<CloseReason>, const absl::Status& why)>;
 
   // The messages of `stream` are frames without their lengths.
@@ -53,18 +55,19 @@ class KafkaConnection : private StreamHandler {
 
   ~KafkaConnection() override;
 
-  // Call this before Start(). Returns an error if the quota of the client's address refuses the
-  // connection.
+  // Counts the connection against the connection rate quota. Call this before Start(). Returns an
+  // error if the quota of the client's address refuses the connection.
   absl::Status Admit() { return state_.access.ChargeConnection(Now()); }
   void Start() { stream_->Start(this); }
-  // Call this after RequestMemory::is_full() has changed.
+  // Pauses or resumes reading from the socket. Call this after RequestMemoryLimiter::is_full() has
+  // changed.
   void UpdateReading();
-  // Returns since when the connection has had no request in progress; Never() if it has one.
+  // Returns the time at which the connection became idle; Never() while a request is in progress.
   MonotonicTime idle_since() const;
   const std::string& listener() const { return state_.access.client().listener; }
   const std::string& peer() const { return state_.access.client().peer; }
   // The size of the requests that the connection keeps in memory: those that wait for earlier ones,
-  // and one that runs alone.
+  // and a running request that blocks later requests (KafkaExchange::runs_alone()).
   size_t held_bytes() const { return held_bytes_; }
   // Returns the client's address and id, for the log.
   std::string DescribeClient() const;
@@ -72,13 +75,13 @@ class KafkaConnection : private StreamHandler {
  private:
   struct Arrived {
     RequestHeader header;
-    // Is at the start of the request's body.
+    // The reader is positioned at the start of the request's body.
     std::unique_ptr<Reader> reader;
     size_t bytes = 0;
     MonotonicTime time;
-    // True if it has had to wait for the client's quota.
+    // True if the request has had to wait for the client's quota.
     bool was_throttled = false;
-    // Is nullptr for ApiVersions, which the connection answers itself.
+    // The handler; nullptr for ApiVersions, which the connection answers itself.
     const ApiTable::Entry* api = nullptr;
   };
   struct Running {
@@ -88,7 +91,7 @@ class KafkaConnection : private StreamHandler {
     const ApiKey key;
     const MonotonicTime start;
     const bool is_bare_token;
-    Exchange exchange;
+    KafkaExchange exchange;
     std::optional<Future<Buffer>> response;
   };
 
@@ -101,7 +104,7 @@ class KafkaConnection : private StreamHandler {
   // Sends the responses that are due, and starts the requests that may start. May destroy this
   // object.
   void Advance();
-  // Returns the reason to close the connection, if the first running request has one.
+  // Completes the oldest running request. Returns an error if the connection must be closed.
   absl::Status FinishFirst();
   void AbandonFirst();
   bool MayStart(const Arrived& request) const;
@@ -134,7 +137,8 @@ class KafkaConnection : private StreamHandler {
   MonotonicTime last_request_ended_;
   bool is_reading_ = true;
   bool has_read_proof_ = false;
-  // The client id cannot change after the first fetch, because all fetches count for its quota.
+  // True after the first fetch. The connection then ignores changes of the client id, so that all
+  // its fetches count against the same quota.
   bool has_fetched_ = false;
   std::optional<TimerId> throttle_timer_;
   std::optional<TimerId> certificate_timer_;

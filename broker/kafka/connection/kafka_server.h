@@ -12,7 +12,7 @@
 #include "absl/status/status.h"
 #include "broker/kafka/connection/kafka_connection.h"
 #include "broker/kafka/connection/kafka_statistics.h"
-#include "broker/kafka/connection/request_memory.h"
+#include "broker/kafka/connection/request_memory_limiter.h"
 #include "broker/kafka/exchange/api_table.h"
 #include "broker/kafka/exchange/environment.h"
 #include "common/base/budget/connection_slots.h"
@@ -38,7 +38,8 @@ class KafkaServer {
 
     KafkaLimits settings;
     const size_t servers;
-    // Counts KafkaConnection::held_bytes().
+    // The memory budget for requests that connections keep queued; see
+    // KafkaConnection::held_bytes().
     MemoryShare held;
     const std::shared_ptr<ConnectionSlots> connections =
         std::make_shared<ConnectionSlots>(settings.max_connections);
@@ -51,7 +52,8 @@ class KafkaServer {
   // Serves a new connection. The messages of `stream` are frames without their lengths.
   void Accept(const std::string& listener, std::unique_ptr<ServerStream> stream);
 
-  // Changes the settings of this server. Open connections keep the time of their next login.
+  // Changes the settings of this server. Open connections keep their deadline for
+  // re-authentication.
   void SetConfig(const KafkaLimits& limits, int32_t default_partitions);
 
   void AddMetrics(MetricSamples& samples) const;
@@ -71,17 +73,17 @@ class KafkaServer {
   Environment environment_;
   const ApiTable apis_;
   SharedLimits limits_;
-  RequestMemory memory_;
+  RequestMemoryLimiter memory_;
   KafkaStatistics statistics_;
   const KafkaConnection::Shared shared_;
   uint64_t last_id_ = 0;
   std::map<uint64_t, std::unique_ptr<KafkaConnection>> connections_;
-  // The number of connections of each listener that has had one.
+  // The number of connections by listener name. An entry stays when its count drops to 0.
   std::map<std::string, size_t> counts_;
-  // This is set while the server has connections.
+  // The timer that closes idle connections. It is set while the server has connections.
   std::optional<TimerId> idle_timer_;
-  // Limits the rate of warnings. Each warning adds one second for each server to this time, or to
-  // the current time if that is later.
+  // The state of the rate limiter for warnings. Each warning sets it to max(this time, now) plus N
+  // seconds, where N is the number of KafkaServers in the broker.
   MonotonicTime warnings_paid_at_;
 };
 

@@ -22,7 +22,7 @@ enum class CloseReason { kInvalidRequest, kLimit, kIdle, kFailedRequest };
 // Counts the requests and connections of one KafkaServer, for metrics. Not thread-safe.
 class KafkaStatistics {
  public:
-  // `error` is the first error in the response.
+  // Counts a completed request. `error` is the first error in the response.
   void Finished(ApiKey api, Duration duration, ErrorCode error);
   void Closed(CloseReason reason) { ++closed_[reason]; }
 
@@ -38,7 +38,8 @@ class KafkaStatistics {
 };
 
 void AddKafkaConnections(const std::string& listener, size_t count, MetricSamples& samples);
-// `use` is "receiving", "waiting" or "sending".
+// Adds the metric for the buffer memory of Kafka connections. `use` is "receiving", "waiting" or
+// "sending".
 void AddKafkaBuffer(const std::string& use, size_t bytes, MetricSamples& samples);
 
 // All metrics of this file, for the documentation.

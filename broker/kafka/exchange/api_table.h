@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "absl/status/status.h"
-#include "broker/kafka/exchange/exchange.h"
+#include "broker/kafka/exchange/kafka_exchange.h"
 #include "common/base/buffer/buffer.h"
 #include "common/base/executor/future.h"
 #include "common/data/kafka/api_key.h"
@@ -21,24 +21,25 @@ class ApiTable {
  public:
   // Whether a request may start before the earlier requests of its connection have ended.
   enum class Order {
-    // It starts after all earlier requests have ended, and later ones wait for it. Kafka treats all
-    // requests in this way.
+    // The request starts after all earlier requests have ended, and later ones wait for it. Kafka
+    // treats all requests in this way.
     kAlone,
-    // It may start while earlier requests of this kind wait. Its handler must call its operation
-    // before it first waits, or use Exchange::RunAlone(), so that the operations keep their order.
+    // The request may start while earlier pipelined requests are in progress. Its handler must call
+    // its operation before it first suspends, or use KafkaExchange::RunAlone(), so that the
+    // operations keep their order.
     kPipelined,
   };
 
   struct Entry {
     // Reads the request after its header, and starts the handler. The result is the frame of the
-    // response. If the request is malformed or too heavy, the exchange gets a reason to close the
-    // connection.
-    std::function<Future<Buffer>(Reader& in, int32_t correlation_id, Exchange&)> start;
+    // response. If the request is malformed or needs too much memory, it calls
+    // KafkaExchange::CloseConnection().
+    std::function<Future<Buffer>(Reader& in, int32_t correlation_id, KafkaExchange&)> start;
     Order order = Order::kAlone;
   };
 
   template <class Request>
-  using Handler = Future<typename Request::Response> (*)(Request, Exchange&);
+  using Handler = Future<typename Request::Response> (*)(Request, KafkaExchange&);
 
   template <class Request>
   void Add(Handler<Request> handler, Order order = Order::kAlone) {
@@ -54,7 +55,7 @@ class ApiTable {
  private:
   template <class Request>
   static Future<Buffer> Run(Handler<Request> handler, Reader& in, int32_t correlation_id,
-                            Exchange& exchange) {
+                            KafkaExchange& exchange) {
     Request request;
     if (absl::Status read = ReadMessage(in, exchange.version(), request); !read.ok()) {
       exchange.CloseConnection(std::move(read));

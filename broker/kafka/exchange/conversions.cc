@@ -1,6 +1,5 @@
 #include "broker/kafka/exchange/conversions.h"
 
-#include "absl/strings/str_cat.h"
 #include "common/base/bytes/utf8.h"
 #include "common/base/error/error.h"
 #include "common/data/metadata/topic_name.h"
@@ -20,9 +19,8 @@ std::string NativeTopicName(std::string_view name) {
 
 absl::Status CheckItemCount(size_t count) {
   if (count <= kMaxItemsPerRequest) return absl::OkStatus();
-  return MakeError(v1::INVALID_REQUEST,
-                   absl::StrCat("the request names ", count, " topics or partitions; the limit is ",
-                                kMaxItemsPerRequest));
+  return MakeError(v1::INVALID_REQUEST, "the request names ", count,
+                   " topics or partitions; the limit is ", kMaxItemsPerRequest);
 }
 
 }  // namespace conclave::kafka

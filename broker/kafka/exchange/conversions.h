@@ -23,7 +23,7 @@ inline constexpr int8_t kReadCommitted = 1;
 // native requests repeat it for each partition. An invalid name stays invalid.
 std::string NativeTopicName(std::string_view name);
 
-// Returns the id in a field of a native message; none if the field is empty.
+// Parses a topic id from a protobuf field. Returns the zero id if the field is empty.
 inline TopicId TopicIdOf(std::string_view bytes) {
   return TopicId::FromBytes(bytes).value_or(TopicId());
 }
@@ -40,7 +40,7 @@ void SetAddress(Node& node, const std::string& endpoint, const std::string& rack
 // Returns INVALID_REQUEST if a request names more partitions or topics than a broker accepts.
 absl::Status CheckItemCount(size_t count);
 
-// Calls CheckItemCount() for the `partitions` of all topics of a request.
+// Returns INVALID_REQUEST if the topics of a request together name too many partitions.
 template <class Topic, class Partitions>
 absl::Status CheckPartitionCount(const std::vector<Topic>& topics, Partitions Topic::*partitions) {
   size_t count = 0;

@@ -27,14 +27,15 @@ struct Environment {
   // The executor of the connections and their handlers.
   Executor& executor;
   BrokerId self;
-  // The setting `num.partitions`, and this executor's share of `kafka.buffer.bytes`.
+  // The setting `num.partitions`.
   int32_t default_partitions = 1;
+  // This executor's share of `kafka.buffer.bytes`.
   size_t buffer_bytes = 0;
   // Checks logins with SASL; nullptr if the broker has no TLS.
   security::Authenticator* authenticator = nullptr;
   // The listeners that accept SASL without TLS.
   std::set<std::string> sasl_plaintext_listeners = {};
-  // See KafkaLimits.
+  // The maximum time after which a SASL client must re-authenticate; see KafkaLimits.
   Duration max_login = Duration();
   // The setting `kafka.transaction.version`.
   int transaction_version = 2;

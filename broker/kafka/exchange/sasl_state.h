@@ -16,15 +16,17 @@ struct SaslState {
   bool is_encrypted = false;
   // The mechanism of the login that is in progress; empty if there is none.
   std::string mechanism = {};
-  // True if the messages of that login have no request header, because the handshake had version 0.
+  // True if the messages of the login in progress have no request header, because the handshake had
+  // version 0.
   bool has_bare_tokens = false;
-  // Between the two messages of SCRAM: its state, and the name of the user.
+  // The state of a SCRAM login between the client's first and final message.
   std::shared_ptr<security::ScramExchange> scram = nullptr;
+  // The user name of the SCRAM login in progress.
   std::string user = {};
   // The principal of the last successful SASL login. A later login must have the same principal
   // (KIP-368).
   std::string principal = {};
-  // The connection is closed after the response.
+  // True if the login has failed. The broker then closes the connection after the response.
   bool has_failed = false;
 };
 

@@ -76,7 +76,7 @@ ErrorCode FetchError(v1::ErrorCode native, int16_t version) {
 }
 
 void AddFetchResult(const v1::FetchPartitionResult& result, Buffer batches, int8_t isolation,
-                    Exchange& exchange, FetchResponse& response) {
+                    KafkaExchange& exchange, FetchResponse& response) {
   const TopicId id = TopicIdOf(result.topic_id());
   std::vector<FetchResponse::Topic>& topics = response.responses;
   if (topics.empty() || topics.back().topic_id != id || topics.back().topic != result.topic()) {
@@ -116,13 +116,13 @@ absl::Status CheckFetchSize(const FetchRequest& request) {
 
 }  // namespace
 
-Future<FetchResponse> HandleFetch(FetchRequest request, Exchange& exchange) {
+Future<FetchResponse> HandleFetch(FetchRequest request, KafkaExchange& exchange) {
   FetchResponse response;
   if (absl::Status valid = CheckFetchSize(request); !valid.ok()) {
     exchange.CloseConnection(std::move(valid));
     co_return response;
   }
-  ConnectionFetches& fetches = exchange.connection().fetches;
+  FetchSessionManager& fetches = exchange.connection().fetches;
   const int16_t version = exchange.version();
   response.error_code = exchange.Report(fetches.BeginRequest(
       request.session_id, request.session_epoch, version >= kFirstFetchWithTopicIds));

@@ -4,7 +4,7 @@
 #include <cstdint>
 
 #include "broker/kafka/exchange/conversions.h"
-#include "broker/kafka/exchange/exchange.h"
+#include "broker/kafka/exchange/kafka_exchange.h"
 #include "conclave/v1/errors.pb.h"
 
 namespace conclave::kafka {
@@ -12,7 +12,7 @@ namespace conclave::kafka {
 // Copies the new leader that an error names into a partition of a produce or fetch response, and
 // adds its address to the response (KIP-951).
 template <class Partition, class Response>
-void AddLeaderHint(const v1::Error& error, const Exchange& exchange, Partition& partition,
+void AddLeaderHint(const v1::Error& error, const KafkaExchange& exchange, Partition& partition,
                    Response& response) {
   if (!error.has_hint()) return;
   const int32_t leader = error.hint().node_id();

@@ -22,7 +22,7 @@ bool MaySoonBeServed(v1::ErrorCode code, Duration waited) {
 
 }  // namespace
 
-Future<bool> AwaitNewPartitions(const v1::ProduceRequest& request, Exchange& exchange) {
+Future<bool> AwaitNewPartitions(const v1::ProduceRequest& request, KafkaExchange& exchange) {
   v1::ListOffsetsRequest probe;
   for (const v1::ProducePartition& partition : request.partitions()) {
     const std::string& topic = partition.topic().empty() ? partition.topic_id() : partition.topic();

@@ -1,7 +1,7 @@
 #ifndef CONCLAVE_BROKER_KAFKA_RECORDS_NEW_PARTITIONS_H_
 #define CONCLAVE_BROKER_KAFKA_RECORDS_NEW_PARTITIONS_H_
 
-#include "broker/kafka/exchange/exchange.h"
+#include "broker/kafka/exchange/kafka_exchange.h"
 #include "common/base/executor/future.h"
 #include "conclave/v1/produce.pb.h"
 
@@ -14,7 +14,7 @@ namespace conclave::kafka {
 // Clients learn the leader of a new topic before that broker has created the log. Without this
 // wait, the first batches would be refused, the next ones stored, and the first ones stored after
 // them when the client repeats them.
-Future<bool> AwaitNewPartitions(const v1::ProduceRequest& request, Exchange& exchange);
+Future<bool> AwaitNewPartitions(const v1::ProduceRequest& request, KafkaExchange& exchange);
 
 }  // namespace conclave::kafka
 

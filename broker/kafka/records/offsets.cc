@@ -42,7 +42,7 @@ class Results {
 
 // Returns false, and closes the connection, if the request names too many partitions.
 template <class Request>
-bool HasAllowedSize(const Request& request, Exchange& exchange) {
+bool HasAllowedSize(const Request& request, KafkaExchange& exchange) {
   exchange.CloseConnection(CheckPartitionCount(request.topics, &Request::Topic::partitions));
   return exchange.close_reason().ok();
 }
@@ -103,7 +103,7 @@ ListOffsetsResponse::Partition ToListedOffset(const ListOffsetsRequest::Partitio
 
 }  // namespace
 
-Future<ListOffsetsResponse> HandleListOffsets(ListOffsetsRequest request, Exchange& exchange) {
+Future<ListOffsetsResponse> HandleListOffsets(ListOffsetsRequest request, KafkaExchange& exchange) {
   ListOffsetsResponse response;
   if (!HasAllowedSize(request, exchange)) co_return response;
   auto listing = exchange.Call(fetch_methods::kListOffsets, ToNativeListing(request),
@@ -128,7 +128,7 @@ Future<ListOffsetsResponse> HandleListOffsets(ListOffsetsRequest request, Exchan
 }
 
 Future<OffsetForLeaderEpochResponse> HandleOffsetForLeaderEpoch(OffsetForLeaderEpochRequest request,
-                                                                Exchange& exchange) {
+                                                                KafkaExchange& exchange) {
   OffsetForLeaderEpochResponse response;
   if (!HasAllowedSize(request, exchange)) co_return response;
   v1::OffsetsForLeaderEpochRequest queries;
@@ -164,7 +164,7 @@ Future<OffsetForLeaderEpochResponse> HandleOffsetForLeaderEpoch(OffsetForLeaderE
 }
 
 Future<DeleteRecordsResponse> HandleDeleteRecords(DeleteRecordsRequest request,
-                                                  Exchange& exchange) {
+                                                  KafkaExchange& exchange) {
   DeleteRecordsResponse response;
   if (!HasAllowedSize(request, exchange)) co_return response;
   v1::DeleteRecordsRequest deletions;

@@ -7,8 +7,8 @@
 #include "broker/kafka/exchange/conversions.h"
 #include "broker/kafka/records/leader_hints.h"
 #include "broker/kafka/records/new_partitions.h"
-#include "broker/kafka/transactions/producer_apis.h"
-#include "broker/kafka/transactions/transaction_errors.h"
+#include "broker/kafka/transaction/producer_apis.h"
+#include "broker/kafka/transaction/transaction_errors.h"
 #include "common/base/bytes/utf8.h"
 #include "common/base/error/error.h"
 #include "common/data/record/batch_check.h"
@@ -40,7 +40,8 @@ Buffer DetachedBatch(Buffer batch, size_t frame_bytes) {
 }
 
 // Moves the batches out of `request`.
-produce_methods::ProduceRequest ToNativeProduce(ProduceRequest& request, const Exchange& exchange) {
+produce_methods::ProduceRequest ToNativeProduce(ProduceRequest& request,
+                                                const KafkaExchange& exchange) {
   produce_methods::ProduceRequest native;
   native.message.set_acks(NativeAcks(request.acks));
   native.message.set_timeout_ms(request.timeout_ms);
@@ -64,16 +65,16 @@ produce_methods::ProduceRequest ToNativeProduce(ProduceRequest& request, const E
 
 // Reports the batches of idempotent producers, and marks those that must not overtake an earlier
 // one. Returns the reported batches with their indexes.
-std::vector<std::pair<int, FirstBatches::Batch>> ProtectOrder(
-    produce_methods::ProduceRequest& request, FirstBatches& firsts, MonotonicTime now) {
-  std::vector<std::pair<int, FirstBatches::Batch>> batches;
+std::vector<std::pair<int, ProducerSequenceGuard::Batch>> ProtectOrder(
+    produce_methods::ProduceRequest& request, ProducerSequenceGuard& firsts, MonotonicTime now) {
+  std::vector<std::pair<int, ProducerSequenceGuard::Batch>> batches;
   for (int i = 0; i < request.message.partitions_size(); ++i) {
     const auto header = ParseBatchHeader(request.payloads[static_cast<size_t>(i)], 0);
     if (!header || !header->has_producer()) continue;
     v1::ProducePartition& partition = *request.message.mutable_partitions(i);
     const size_t topic = std::hash<std::string>()(partition.topic().empty() ? partition.topic_id()
                                                                             : partition.topic());
-    const FirstBatches::Batch batch{
+    const ProducerSequenceGuard::Batch batch{
         {topic, partition.partition(), header->producer_id, header->producer_epoch},
         header->base_sequence};
     partition.set_strict_first_sequence(firsts.Sent(batch, now));
@@ -84,7 +85,7 @@ std::vector<std::pair<int, FirstBatches::Batch>> ProtectOrder(
 
 ErrorCode ProduceError(const v1::ProducePartitionResult& result, int16_t version) {
   const v1::ErrorCode native = result.error().code();
-  // Only FirstBatches causes this error: an earlier batch is missing.
+  // Only ProducerSequenceGuard causes this error: an earlier batch is missing.
   if (native == v1::UNKNOWN_PRODUCER_ID) return ErrorCode::kOutOfOrderSequenceNumber;
   // Clients repeat a batch after CORRUPT_MESSAGE. That helps only if the network has damaged it.
   if (native == v1::CORRUPT_MESSAGE && result.error().cause() != v1::Error::CRC_MISMATCH) {
@@ -107,7 +108,7 @@ int64_t ReportedLogStart(const v1::ProducePartitionResult& result, bool is_trans
   return is_known && !is_transactional ? result.log_start_offset() : -1;
 }
 
-void FillProducePartition(const v1::ProducePartitionResult& result, Exchange& exchange,
+void FillProducePartition(const v1::ProducePartitionResult& result, KafkaExchange& exchange,
                           ProduceResponse::Partition& partition) {
   partition.base_offset = result.base_offset();
   if (result.has_log_append_time_ms()) partition.log_append_time_ms = result.log_append_time_ms();
@@ -125,7 +126,7 @@ void FillProducePartition(const v1::ProducePartitionResult& result, Exchange& ex
 
 ProduceResponse ToProduceResponse(const ProduceRequest& request,
                                   const absl::StatusOr<v1::ProduceResponse>& native,
-                                  Exchange& exchange) {
+                                  KafkaExchange& exchange) {
   v1::ProducePartitionResult failed;
   failed.set_base_offset(-1);
   if (!native.ok()) *failed.mutable_error() = ErrorFromStatus(native.status());
@@ -156,7 +157,7 @@ void ForEachFailure(ProduceResponse& response, Visit visit) {
   for (ProduceResponse::Topic& topic : response.responses) {
     for (ProduceResponse::Partition& partition : topic.partition_responses) {
       if (partition.error_code == ErrorCode::kNone) continue;
-      visit(RefusedBatches::Key(
+      visit(ProduceErrorTracker::Key(
                 topic.name.empty() ? topic.topic_id.ToBytes() : topic.name.substr(0, kMaxKeyBytes),
                 partition.index),
             partition);
@@ -173,12 +174,12 @@ bool IsPassing(ErrorCode code) {
          code == kConcurrentTransactions;
 }
 
-// Ends the request with this number in the connection's RefusedBatches.
-Future<bool> HideFalseGaps(uint64_t number, ProduceResponse& response, Exchange& exchange) {
-  RefusedBatches& refused = exchange.connection().refused_batches;
+// Ends the request with this number in the connection's ProduceErrorTracker.
+Future<bool> HideFalseGaps(uint64_t number, ProduceResponse& response, KafkaExchange& exchange) {
+  ProduceErrorTracker& refused = exchange.connection().refused_batches;
   const Clock& clock = exchange.environment().executor.clock();
   bool has_gap = false;
-  ForEachFailure(response, [&](RefusedBatches::Key key, const auto& partition) {
+  ForEachFailure(response, [&](ProduceErrorTracker::Key key, const auto& partition) {
     if (IsPassing(partition.error_code)) refused.Add(std::move(key), clock.Now());
     has_gap = has_gap || partition.error_code == ErrorCode::kOutOfOrderSequenceNumber;
   });
@@ -186,7 +187,7 @@ Future<bool> HideFalseGaps(uint64_t number, ProduceResponse& response, Exchange&
   if (!has_gap) co_return true;
   // The response has to wait for those of the earlier requests in any case.
   while (refused.HasEarlier(number)) co_await exchange.Pause(kEarlierRequestsInterval);
-  ForEachFailure(response, [&](const RefusedBatches::Key& key, auto& partition) {
+  ForEachFailure(response, [&](const ProduceErrorTracker::Key& key, auto& partition) {
     if (partition.error_code == ErrorCode::kOutOfOrderSequenceNumber &&
         refused.ExplainsGap(key, clock.Now()))
       partition.error_code = ErrorCode::kNotLeaderOrFollower;
@@ -194,7 +195,7 @@ Future<bool> HideFalseGaps(uint64_t number, ProduceResponse& response, Exchange&
   co_return true;
 }
 
-void CloseAfterSilentFailure(const ProduceResponse& response, Exchange& exchange) {
+void CloseAfterSilentFailure(const ProduceResponse& response, KafkaExchange& exchange) {
   exchange.SuppressResponse();
   for (const ProduceResponse::Topic& topic : response.responses) {
     for (const ProduceResponse::Partition& partition : topic.partition_responses) {
@@ -207,7 +208,7 @@ void CloseAfterSilentFailure(const ProduceResponse& response, Exchange& exchange
 
 }  // namespace
 
-Future<ProduceResponse> HandleProduce(ProduceRequest request, Exchange& exchange) {
+Future<ProduceResponse> HandleProduce(ProduceRequest request, KafkaExchange& exchange) {
   if (absl::Status valid =
           CheckPartitionCount(request.topic_data, &ProduceRequest::Topic::partition_data);
       !valid.ok()) {
@@ -221,7 +222,7 @@ Future<ProduceResponse> HandleProduce(ProduceRequest request, Exchange& exchange
   }
   co_await AwaitNewPartitions(native.message, exchange);
   const Clock& clock = exchange.environment().executor.clock();
-  FirstBatches& first_batches = exchange.connection().first_batches;
+  ProducerSequenceGuard& first_batches = exchange.connection().first_batches;
   const auto batches = ProtectOrder(native, first_batches, clock.Now());
   const uint64_t number = exchange.connection().refused_batches.Begin();
 
@@ -239,7 +240,7 @@ Future<ProduceResponse> HandleProduce(ProduceRequest request, Exchange& exchange
 }
 
 Future<InitProducerIdResponse> HandleInitProducerId(InitProducerIdRequest request,
-                                                    Exchange& exchange) {
+                                                    KafkaExchange& exchange) {
   InitProducerIdResponse response;
   response.producer_epoch = -1;
   if ((request.producer_id < 0) != (request.producer_epoch < 0)) {

@@ -1,19 +1,21 @@
 #ifndef CONCLAVE_BROKER_KAFKA_RECORDS_PRODUCE_H_
 #define CONCLAVE_BROKER_KAFKA_RECORDS_PRODUCE_H_
 
-#include "broker/kafka/exchange/exchange.h"
+#include "broker/kafka/exchange/kafka_exchange.h"
 #include "common/base/executor/future.h"
 #include "common/data/kafka/messages/init_producer_id.h"
 #include "common/data/kafka/messages/produce.h"
 
 namespace conclave::kafka {
 
-// With acks=0, an error closes the connection, because the client has no other way to notice it.
-Future<ProduceResponse> HandleProduce(ProduceRequest request, Exchange& exchange);
+// Appends the batches of a Produce request. With acks=0, an error closes the connection, because
+// the client has no other way to notice it.
+Future<ProduceResponse> HandleProduce(ProduceRequest request, KafkaExchange& exchange);
 
-// Gives an idempotent producer a new id, or passes the request to HandleInitTransactions().
+// Gives an idempotent producer a new id, or passes a transactional producer's request to
+// HandleInitTransactions().
 Future<InitProducerIdResponse> HandleInitProducerId(InitProducerIdRequest request,
-                                                    Exchange& exchange);
+                                                    KafkaExchange& exchange);
 
 }  // namespace conclave::kafka
 

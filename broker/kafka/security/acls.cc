@@ -92,7 +92,8 @@ void AddDeleted(const v1::DeleteAclsResponse::Result& native, DeleteAclsResponse
 
 }  // namespace
 
-Future<DescribeAclsResponse> HandleDescribeAcls(DescribeAclsRequest request, Exchange& exchange) {
+Future<DescribeAclsResponse> HandleDescribeAcls(DescribeAclsRequest request,
+                                                KafkaExchange& exchange) {
   DescribeAclsResponse response;
   const auto filter = ToNativeFilter(request);
   exchange.SetError(response, filter.status());
@@ -116,7 +117,7 @@ Future<DescribeAclsResponse> HandleDescribeAcls(DescribeAclsRequest request, Exc
   co_return response;
 }
 
-Future<CreateAclsResponse> HandleCreateAcls(CreateAclsRequest request, Exchange& exchange) {
+Future<CreateAclsResponse> HandleCreateAcls(CreateAclsRequest request, KafkaExchange& exchange) {
   CreateAclsResponse response;
   exchange.CloseConnection(CheckItemCount(request.creations.size()));
   if (!exchange.close_reason().ok()) co_return response;
@@ -136,7 +137,7 @@ Future<CreateAclsResponse> HandleCreateAcls(CreateAclsRequest request, Exchange&
   co_return response;
 }
 
-Future<DeleteAclsResponse> HandleDeleteAcls(DeleteAclsRequest request, Exchange& exchange) {
+Future<DeleteAclsResponse> HandleDeleteAcls(DeleteAclsRequest request, KafkaExchange& exchange) {
   DeleteAclsResponse response;
   exchange.CloseConnection(CheckItemCount(request.filters.size()));
   if (!exchange.close_reason().ok()) co_return response;

@@ -1,7 +1,7 @@
 #ifndef CONCLAVE_BROKER_KAFKA_SECURITY_ACLS_H_
 #define CONCLAVE_BROKER_KAFKA_SECURITY_ACLS_H_
 
-#include "broker/kafka/exchange/exchange.h"
+#include "broker/kafka/exchange/kafka_exchange.h"
 #include "common/base/executor/future.h"
 #include "common/data/kafka/messages/create_acls.h"
 #include "common/data/kafka/messages/delete_acls.h"
@@ -9,9 +9,10 @@
 
 namespace conclave::kafka {
 
-Future<DescribeAclsResponse> HandleDescribeAcls(DescribeAclsRequest request, Exchange& exchange);
-Future<CreateAclsResponse> HandleCreateAcls(CreateAclsRequest request, Exchange& exchange);
-Future<DeleteAclsResponse> HandleDeleteAcls(DeleteAclsRequest request, Exchange& exchange);
+Future<DescribeAclsResponse> HandleDescribeAcls(DescribeAclsRequest request,
+                                                KafkaExchange& exchange);
+Future<CreateAclsResponse> HandleCreateAcls(CreateAclsRequest request, KafkaExchange& exchange);
+Future<DeleteAclsResponse> HandleDeleteAcls(DeleteAclsRequest request, KafkaExchange& exchange);
 
 }  // namespace conclave::kafka
 

@@ -143,7 +143,7 @@ bool IsSelected(const DescribeClientQuotasRequest& request,
 }  // namespace
 
 Future<DescribeClientQuotasResponse> HandleDescribeClientQuotas(DescribeClientQuotasRequest request,
-                                                                Exchange& exchange) {
+                                                                KafkaExchange& exchange) {
   DescribeClientQuotasResponse response;
   exchange.SetError(response, CheckQuotaFilter(request));
   if (response.error_code != ErrorCode::kNone) co_return response;
@@ -158,7 +158,7 @@ Future<DescribeClientQuotasResponse> HandleDescribeClientQuotas(DescribeClientQu
 }
 
 Future<AlterClientQuotasResponse> HandleAlterClientQuotas(AlterClientQuotasRequest request,
-                                                          Exchange& exchange) {
+                                                          KafkaExchange& exchange) {
   AlterClientQuotasResponse response;
   exchange.CloseConnection(CheckItemCount(request.entries.size()));
   if (!exchange.close_reason().ok()) co_return response;

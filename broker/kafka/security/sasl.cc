@@ -28,15 +28,14 @@ constexpr char kPlain[] = "PLAIN";
 constexpr char kBearer[] = "OAUTHBEARER";
 constexpr size_t kMaxSaslBytes = 32 << 10;
 
-absl::Status MalformedSasl(const char* mechanism, Exchange& exchange) {
+absl::Status MalformedSasl(const char* mechanism, KafkaExchange& exchange) {
   return exchange.environment().authenticator->Refuse(
-      MakeError(v1::AUTHENTICATION_FAILED,
-                absl::StrCat("the message of ", mechanism,
-                             " is malformed, or asks to act as another user")),
+      MakeError(v1::AUTHENTICATION_FAILED, "the message of ", mechanism,
+                " is malformed, or asks to act as another user"),
       mechanism, exchange.context());
 }
 
-Future<LoginResult> LogInPlain(const std::string& message, Exchange& exchange) {
+Future<LoginResult> LogInPlain(const std::string& message, KafkaExchange& exchange) {
   const Future<LoginResult>::Promise promise;
   const std::vector<std::string> parts = absl::StrSplit(message, absl::ByChar('\0'));
   if (parts.size() != 3 || (!parts[0].empty() && parts[0] != parts[1])) {
@@ -50,7 +49,7 @@ Future<LoginResult> LogInPlain(const std::string& message, Exchange& exchange) {
 }
 
 // The message is "n,a=USER," or "n,,", and then pairs that each start with the byte 1.
-LoginResult LogInBearer(const std::string& message, Exchange& exchange) {
+LoginResult LogInBearer(const std::string& message, KafkaExchange& exchange) {
   const std::vector<std::string> parts = absl::StrSplit(message, '\x01');
   const auto pair = std::ranges::find_if(parts, [](const std::string& part) {
     return absl::StartsWithIgnoreCase(part, "auth=Bearer ");
@@ -65,7 +64,7 @@ LoginResult LogInBearer(const std::string& message, Exchange& exchange) {
 }
 
 // Checks the client's proof, which is its second message.
-Future<LoginResult> FinishScram(const std::string& message, Exchange& exchange,
+Future<LoginResult> FinishScram(const std::string& message, KafkaExchange& exchange,
                                 std::string& reply) {
   // The copy keeps another request on this connection from changing the attempt during its delay.
   const SaslState sasl = exchange.connection().sasl;
@@ -78,7 +77,7 @@ Future<LoginResult> FinishScram(const std::string& message, Exchange& exchange,
 }
 
 // Answers the client's first message. Returns nullopt unless the login has failed already.
-std::optional<LoginResult> StartScram(const std::string& message, Exchange& exchange,
+std::optional<LoginResult> StartScram(const std::string& message, KafkaExchange& exchange,
                                       std::string& reply) {
   SaslState& sasl = exchange.connection().sasl;
   Authenticator& authenticator = *exchange.environment().authenticator;
@@ -107,7 +106,7 @@ Duration LifetimeOf(const Login& login, const Environment& broker) {
   return broker.max_login > Duration() ? std::min(left, broker.max_login) : left;
 }
 
-void FinishLogin(LoginResult login, Exchange& exchange, SaslAuthenticateResponse& response) {
+void FinishLogin(LoginResult login, KafkaExchange& exchange, SaslAuthenticateResponse& response) {
   ConnectionState& connection = exchange.connection();
   const std::string before = connection.sasl.principal;
   if (login.ok() && !before.empty() && login->principal != before) {
@@ -135,7 +134,7 @@ void FinishLogin(LoginResult login, Exchange& exchange, SaslAuthenticateResponse
 }  // namespace
 
 Future<SaslHandshakeResponse> HandleSaslHandshake(SaslHandshakeRequest request,
-                                                  Exchange& exchange) {
+                                                  KafkaExchange& exchange) {
   SaslHandshakeResponse response;
   SaslState& sasl = exchange.connection().sasl;
   const Environment& broker = exchange.environment();
@@ -166,7 +165,7 @@ Future<SaslHandshakeResponse> HandleSaslHandshake(SaslHandshakeRequest request,
 }
 
 Future<SaslAuthenticateResponse> HandleSaslAuthenticate(SaslAuthenticateRequest request,
-                                                        Exchange& exchange) {
+                                                        KafkaExchange& exchange) {
   SaslAuthenticateResponse response;
   response.error_message = std::nullopt;
   const std::string mechanism = exchange.connection().sasl.mechanism;

@@ -40,7 +40,7 @@ v1::AlterUsersRequest ToNativeUsers(const AlterUserScramCredentialsRequest& requ
 }
 
 void AddDescribedUsers(const DescribeUserScramCredentialsRequest& request,
-                       const v1::DescribeUsersResponse& native, Exchange& exchange,
+                       const v1::DescribeUsersResponse& native, KafkaExchange& exchange,
                        DescribeUserScramCredentialsResponse& response) {
   std::map<std::string, int> mentions;
   for (size_t i = 0; request.users && i < request.users->size(); ++i)
@@ -71,7 +71,7 @@ void AddDescribedUsers(const DescribeUserScramCredentialsRequest& request,
 }  // namespace
 
 Future<DescribeUserScramCredentialsResponse> HandleDescribeUserScramCredentials(
-    DescribeUserScramCredentialsRequest request, Exchange& exchange) {
+    DescribeUserScramCredentialsRequest request, KafkaExchange& exchange) {
   DescribeUserScramCredentialsResponse response;
   exchange.CloseConnection(CheckItemCount(request.users ? request.users->size() : 0));
   if (!exchange.close_reason().ok()) co_return response;
@@ -83,7 +83,7 @@ Future<DescribeUserScramCredentialsResponse> HandleDescribeUserScramCredentials(
 }
 
 Future<AlterUserScramCredentialsResponse> HandleAlterUserScramCredentials(
-    AlterUserScramCredentialsRequest request, Exchange& exchange) {
+    AlterUserScramCredentialsRequest request, KafkaExchange& exchange) {
   AlterUserScramCredentialsResponse response;
   exchange.CloseConnection(CheckItemCount(request.deletions.size() + request.upsertions.size()));
   if (!exchange.close_reason().ok()) co_return response;

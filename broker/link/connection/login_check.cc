@@ -4,7 +4,6 @@
 #include <string_view>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/network/tls/certificate.h"
@@ -18,8 +17,7 @@ constexpr size_t kMaxLoginBytes = 512 << 10;
 constexpr size_t kMaxCredentialBytes = 16 << 10;
 
 absl::Status InvalidLogin(std::string_view problem) {
-  return MakeError(v1::INVALID_CONFIG,
-                   absl::StrCat("the login for the source ", std::string(problem)));
+  return MakeError(v1::INVALID_CONFIG, "the login for the source ", std::string(problem));
 }
 
 absl::Status CheckSasl(const v1::LinkLogin& login) {

@@ -6,7 +6,8 @@
 
 namespace conclave::link {
 
-// Returns INVALID_CONFIG if a link cannot use this login. The message contains no secret.
+// Returns INVALID_CONFIG if a cluster link cannot use these credentials and security settings. The
+// message contains no secret.
 absl::Status CheckLogin(const v1::LinkLogin& login);
 
 }  // namespace conclave::link

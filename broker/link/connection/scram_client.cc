@@ -38,10 +38,9 @@ absl::StatusOr<ScramChallenge> ParseChallenge(const std::string& text, const std
     return MakeError(v1::AUTHENTICATION_FAILED, "its SCRAM challenge is malformed");
   }
   if (challenge.iterations < kMinIterations || challenge.iterations > kMaxIterations) {
-    return MakeError(v1::AUTHENTICATION_FAILED,
-                     absl::StrCat("it asks for ", challenge.iterations,
-                                  " iterations of SCRAM; set the password again with ",
-                                  kMinIterations, " to ", kMaxIterations, " iterations"));
+    return MakeError(v1::AUTHENTICATION_FAILED, "it asks for ", challenge.iterations,
+                     " iterations of SCRAM; set the password again with ", kMinIterations, " to ",
+                     kMaxIterations, " iterations");
   }
   challenge.nonce = parts[0].substr(2);
   return challenge;

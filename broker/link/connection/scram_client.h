@@ -16,8 +16,8 @@ class ScramClient {
   ScramClient(v1::ScramMechanism mechanism, const std::string& user, std::string nonce);
 
   std::string FirstMessage() const { return "n,," + bare_first_message_; }
-  // Returns the final message for the server's first one, or AUTHENTICATION_FAILED. This takes a
-  // few milliseconds.
+  // Returns the client-final message that answers `challenge`, the server-first message, or
+  // AUTHENTICATION_FAILED. This takes a few milliseconds.
   absl::StatusOr<std::string> Prove(const std::string& challenge, const std::string& password);
   // Returns true if the server's final message proves that it knows the user's keys.
   bool Verify(const std::string& message) const;

@@ -69,8 +69,9 @@ class SourceConnection : private StreamHandler {
     kafka::RequestHeader header;
     Duration timeout;
     TimerId timer;
-    // The number of times that the timer has fired, and the stream's bytes at the last time.
+    // The number of times that the call's timer has fired.
     int timeouts = 0;
+    // The bytes that the stream had received when the timer last fired.
     uint64_t received_bytes = 0;
   };
 
@@ -94,7 +95,8 @@ class SourceConnection : private StreamHandler {
   void OnClosed(absl::Status status) override;
 
   void Enqueue(std::unique_ptr<PendingCall> call);
-  // Sends the waiting calls if the session allows it, or else connects as soon as it can.
+  // Sends the queued calls if the connection is authenticated. Otherwise connects as soon as
+  // possible.
   void Advance();
   void Connect();
   void ContinueHandshake(const Buffer& frame);
@@ -114,12 +116,13 @@ class SourceConnection : private StreamHandler {
   std::deque<std::unique_ptr<PendingCall>> sent_;
   std::unique_ptr<SourceHandshake> handshake_;
   std::unique_ptr<Stream> stream_;
-  // From this time on, new calls wait for a new stream.
+  // From this time on, new calls wait for a reconnect, because the SASL session expires soon.
   MonotonicTime renewal_time_;
   // The number of bytes that the stream had received when it delivered its last frame.
   uint64_t bytes_at_last_frame_ = 0;
   int32_t correlation_id_ = 0;
-  // True if the broker has ever answered a call, which shows that the login fits its listener.
+  // True if the broker has ever answered a call, which shows that the link's security settings
+  // match the broker's listener.
   bool has_answered_ = false;
   Lifetime lifetime_;
 };

@@ -28,10 +28,9 @@ absl::Status LoginRefusal(const kafka::SaslAuthenticateResponse& response,
   if (reason.empty() || reason.find(login.password()) != reason.npos) {
     reason = kafka::ErrorName(response.error_code);
   }
-  return MakeError(v1::AUTHENTICATION_FAILED,
-                   absl::StrCat("it has refused the login with ", login.sasl_mechanism(), " (",
-                                reason.substr(0, kMaxQuotedBytes),
-                                "); check the user, the password and sasl.mechanism"));
+  return MakeError(v1::AUTHENTICATION_FAILED, "it has refused the login with ",
+                   login.sasl_mechanism(), " (", reason.substr(0, kMaxQuotedBytes),
+                   "); check the user, the password and sasl.mechanism");
 }
 
 }  // namespace
@@ -50,9 +49,8 @@ absl::StatusOr<Response> SourceHandshake::Read(const Buffer& frame) const {
   if (kafka::ReadResponse(frame, version_, id, response).ok() && id == correlation_id_) {
     return response;
   }
-  return MakeError(v1::NETWORK_EXCEPTION,
-                   absl::StrCat("its response to ", kafka::ApiName(Response::kKey),
-                                " is malformed; check that the port is a Kafka listener"));
+  return MakeError(v1::NETWORK_EXCEPTION, "its response to ", kafka::ApiName(Response::kKey),
+                   " is malformed; check that the port is a Kafka listener");
 }
 
 // Every broker has version 0, so the request needs no second attempt.
@@ -69,16 +67,15 @@ absl::StatusOr<int16_t> SourceHandshake::ChooseVersion(kafka::ApiKey key, int16_
     const auto [lowest, highest] = found->second;
     if (std::max(min, lowest) <= std::min(max, highest)) return std::min(max, highest);
   }
-  return MakeError(v1::UNSUPPORTED_VERSION,
-                   absl::StrCat("it has no version of ", kafka::ApiName(key), " from ", min, " to ",
-                                max, "; a source must be a broker of Kafka 2.8 or later"));
+  return MakeError(v1::UNSUPPORTED_VERSION, "it has no version of ", kafka::ApiName(key), " from ",
+                   min, " to ", max, "; a source must be a broker of Kafka 2.8 or later");
 }
 
 absl::StatusOr<Buffer> SourceHandshake::OnVersions(const Buffer& frame) {
   ASSIGN_OR_RETURN(const auto response, Read<kafka::ApiVersionsResponse>(frame));
   if (response.error_code != kafka::ErrorCode::kNone) {
-    return MakeError(v1::NETWORK_EXCEPTION, absl::StrCat("it has answered ApiVersions with ",
-                                                         kafka::ErrorName(response.error_code)));
+    return MakeError(v1::NETWORK_EXCEPTION, "it has answered ApiVersions with ",
+                     kafka::ErrorName(response.error_code));
   }
   for (const auto& api : response.api_keys) {
     versions_[api.api_key] = {api.min_version, api.max_version};

@@ -19,8 +19,8 @@ namespace conclave::link {
 inline constexpr char kLinkClientId[] = "conclave-link";
 
 // The first requests of a connection to a source: ApiVersions, and the login with SASL. It does no
-// I/O. Its errors call the source's broker "it", and may contain any bytes that the broker has
-// sent.
+// I/O. Its error messages do not name the source's broker, and may contain unescaped bytes from
+// that broker.
 class SourceHandshake {
  public:
   // `login` must outlive this object.
@@ -28,7 +28,8 @@ class SourceHandshake {
 
   // Returns the first request.
   Buffer Start();
-  // Returns the request that follows a response. It is empty if the handshake is complete.
+  // Handles the response in `frame`, and returns the next request. The result is empty if the
+  // handshake is complete.
   absl::StatusOr<Buffer> Continue(const Buffer& frame);
 
   bool has_versions() const { return step_ != Step::kVersions; }

@@ -28,14 +28,14 @@ absl::StatusOr<FetchedRecords> RecordsIn(const kafka::FetchResponse::Partition& 
 
 }  // namespace
 
-kafka::FetchRequest FetchRequestFor(const std::vector<WantedRecords>& wanted, int32_t max_bytes,
+kafka::FetchRequest FetchRequestFor(const std::vector<SourceFetchTarget>& wanted, int32_t max_bytes,
                                     Duration max_wait) {
   kafka::FetchRequest request;
   request.max_wait_ms = static_cast<int32_t>(max_wait.milliseconds());
   request.min_bytes = 1;
   request.max_bytes = max_bytes;
   request.isolation_level = 1;
-  for (const WantedRecords& each : wanted) {
+  for (const SourceFetchTarget& each : wanted) {
     if (request.topics.empty() || request.topics.back().topic != each.leader.topic)
       request.topics.push_back({each.leader.topic, each.leader.topic_id, {}});
     auto& partition = request.topics.back().partitions.emplace_back();
@@ -60,7 +60,7 @@ Duration ThrottleTimeOf(const absl::StatusOr<kafka::FetchResponse>& response) {
 }
 
 std::vector<std::optional<absl::StatusOr<FetchedRecords>>> SplitFetchResponse(
-    const std::vector<WantedRecords>& wanted,
+    const std::vector<SourceFetchTarget>& wanted,
     const absl::StatusOr<kafka::FetchResponse>& response) {
   const absl::Status failure =
       response.ok() ? SourceError(response->error_code, "fetch records", "Read on the topic")
@@ -90,7 +90,7 @@ std::vector<std::optional<absl::StatusOr<FetchedRecords>>> SplitFetchResponse(
   return results;
 }
 
-Future<absl::StatusOr<FetchedRecords>> FetchOnce(SourceCluster& source, WantedRecords wanted) {
+Future<absl::StatusOr<FetchedRecords>> FetchOnce(SourceClient& source, SourceFetchTarget wanted) {
   const kafka::FetchRequest request =
       FetchRequestFor({wanted}, wanted.max_bytes, Duration::Milliseconds(200));
   for (int attempt = 0; attempt < 3; ++attempt) {

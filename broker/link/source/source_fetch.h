@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "broker/link/source/source_cluster.h"
+#include "broker/link/source/source_client.h"
 #include "broker/link/source/source_metadata.h"
 #include "broker/link/source/source_offsets.h"
 #include "common/base/buffer/buffer.h"
@@ -19,7 +19,7 @@
 
 namespace conclave::link {
 
-struct WantedRecords {
+struct SourceFetchTarget {
   SourceLeader leader;
   Offset offset;
   int32_t max_bytes = 0;
@@ -37,19 +37,21 @@ struct FetchedRecords {
 inline constexpr int16_t kMinFetchVersion = 11;
 
 // Returns a fetch with `read_committed` that keeps the order of the partitions.
-kafka::FetchRequest FetchRequestFor(const std::vector<WantedRecords>& wanted, int32_t max_bytes,
+kafka::FetchRequest FetchRequestFor(const std::vector<SourceFetchTarget>& wanted, int32_t max_bytes,
                                     Duration max_wait);
-// Returns the highest version for the request. It names topics by id if all of them have one.
+// Returns the highest Fetch version that can encode `request`. Versions with topic ids require that
+// all topics have an id.
 int16_t MaxVersionOf(const kafka::FetchRequest& request);
 // Returns one result for each wanted partition. A source that throttles the link sends no
 // partitions; the results are nullopt then.
 std::vector<std::optional<absl::StatusOr<FetchedRecords>>> SplitFetchResponse(
-    const std::vector<WantedRecords>& wanted, const absl::StatusOr<kafka::FetchResponse>& response);
+    const std::vector<SourceFetchTarget>& wanted,
+    const absl::StatusOr<kafka::FetchResponse>& response);
 // Returns how long the source has asked the link to wait (KIP-219), but at most a minute.
 Duration ThrottleTimeOf(const absl::StatusOr<kafka::FetchResponse>& response);
 
-// Fetches records of one partition that exist already.
-Future<absl::StatusOr<FetchedRecords>> FetchOnce(SourceCluster& source, WantedRecords wanted);
+// Fetches existing records of one partition, without waiting for new records.
+Future<absl::StatusOr<FetchedRecords>> FetchOnce(SourceClient& source, SourceFetchTarget wanted);
 
 }  // namespace conclave::link
 

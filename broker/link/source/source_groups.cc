@@ -30,7 +30,7 @@ absl::Status CountOffsetBytes(size_t text_bytes, size_t& bytes) {
       "the offsets of the source's groups take more than 256 MiB; select fewer with --groups");
 }
 
-Future<absl::Status> ReadOffsets(SourceCluster& source, std::string coordinator, std::string name,
+Future<absl::Status> ReadOffsets(SourceClient& source, std::string coordinator, std::string name,
                                  const GroupQuery& query, SourceGroup& group, size_t& bytes) {
   kafka::OffsetFetchRequest request;
   request.group_id = std::move(name);
@@ -57,7 +57,7 @@ Future<absl::Status> ReadOffsets(SourceCluster& source, std::string coordinator,
   co_return absl::OkStatus();
 }
 
-Future<absl::Status> ReadStartOffsets(SourceCluster& source, std::string coordinator,
+Future<absl::Status> ReadStartOffsets(SourceClient& source, std::string coordinator,
                                       std::string name, const GroupQuery& query, SourceGroup& group,
                                       size_t& bytes) {
   kafka::DescribeShareGroupOffsetsRequest request;
@@ -99,7 +99,7 @@ absl::Status CheckCoordinators(const SourceMetadata& metadata) {
 
 }  // namespace
 
-Future<absl::StatusOr<std::map<std::string, SourceGroup>>> ReadGroups(SourceCluster& source,
+Future<absl::StatusOr<std::map<std::string, SourceGroup>>> ReadGroups(SourceClient& source,
                                                                       GroupQuery query) {
   const std::shared_ptr<const SourceMetadata> metadata = source.metadata();
   CO_RETURN_IF_ERROR(CheckCoordinators(*metadata));

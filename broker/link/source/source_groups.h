@@ -10,7 +10,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "broker/link/source/source_cluster.h"
+#include "broker/link/source/source_client.h"
 #include "common/base/executor/future.h"
 #include "common/base/types/strong_int.h"
 
@@ -22,13 +22,14 @@ struct SourceGroup {
     std::string metadata;
     // For a share group: the number of unfinished records (KIP-1226); negative if it is unknown.
     int64_t lag = -1;
-    // The number of finished records after the start offset. Only RefineShareGroups() sets it.
+    // For a share group: the number of records after its start offset that need no further
+    // delivery. Only RefineShareGroups() sets it.
     std::optional<int64_t> finished_after = std::nullopt;
   };
 
   bool has_members = false;
   bool is_share_group = false;
-  // If this is an error, `offsets` may be incomplete.
+  // The result of reading the group from the source. After an error, `offsets` may be incomplete.
   absl::Status error;
   // The committed offsets, or the start offsets of a share group. The key has the name of the topic
   // and the number of the partition.
@@ -38,13 +39,14 @@ struct SourceGroup {
 struct GroupQuery {
   std::function<bool(const std::string&)> selects_group;
   std::function<bool(const std::string&)> selects_topic;
-  // A group gets an error while a transaction may still change its offsets (KIP-447).
+  // If this is true, a group gets an error while a transaction may still change its offsets
+  // (KIP-447).
   bool requires_stable = false;
 };
 
 // Returns the selected groups that the link may describe, by their names. Returns an error if the
 // list of groups may be incomplete. The metadata of `source` must be fresh.
-Future<absl::StatusOr<std::map<std::string, SourceGroup>>> ReadGroups(SourceCluster& source,
+Future<absl::StatusOr<std::map<std::string, SourceGroup>>> ReadGroups(SourceClient& source,
                                                                       GroupQuery query);
 
 }  // namespace conclave::link

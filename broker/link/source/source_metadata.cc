@@ -86,13 +86,11 @@ absl::Status SourceError(kafka::ErrorCode code, const char* what, const char* pe
   if (code == kNone) return absl::OkStatus();
   if (code == kTopicAuthorizationFailed || code == kGroupAuthorizationFailed ||
       code == kClusterAuthorizationFailed) {
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat("the source does not allow the link to ", what,
-                                  ". Give the link's user the permission ", permission, " there"));
+    return MakeError(v1::INVALID_CONFIG, "the source does not allow the link to ", what,
+                     ". Give the link's user the permission ", permission, " there");
   }
-  return MakeError(v1::NOT_READY,
-                   absl::StrCat("the link cannot ", what, ", because the source answers ",
-                                kafka::ErrorName(code)));
+  return MakeError(v1::NOT_READY, "the link cannot ", what, ", because the source answers ",
+                   kafka::ErrorName(code));
 }
 
 absl::Status InvalidAnswer(const std::string& defect) {

@@ -34,7 +34,7 @@ struct SourceTopic {
     int32_t epoch = -1;
   };
 
-  // The id is none if the source reports no ids.
+  // The topic's id at the source; the zero id if the source reports no ids.
   TopicId id;
   std::vector<Leadership> partitions;
   size_t replicas = 0;
@@ -42,13 +42,15 @@ struct SourceTopic {
 
 // The brokers and the topics of a source, as one of its brokers has reported them.
 struct SourceMetadata {
-  // Returns CORRUPT_MESSAGE if the response contradicts itself or has invalid names.
+  // Converts a Metadata response. Returns CORRUPT_MESSAGE if the response contradicts itself or has
+  // invalid names.
   static absl::StatusOr<SourceMetadata> From(const kafka::MetadataResponse& response);
 
   // Adds the topics and partitions of another broker's view, and prefers greater leader epochs.
   void Merge(const SourceMetadata& other);
-  // `id` is the id that the topic had when the link began to copy it; it may be empty. The errors
-  // tell an operator what to do about a topic that was deleted or created anew.
+  // Looks up a topic of the source. `id` is the id that the topic had when the link began to copy
+  // it; it may be empty. The errors tell an operator what to do about a topic that was deleted or
+  // created anew.
   absl::StatusOr<const SourceTopic*> GetTopic(const std::string& name, const std::string& id) const;
   absl::StatusOr<SourceLeader> GetLeader(const std::string& topic, const std::string& id,
                                          int32_t partition) const;
@@ -59,8 +61,8 @@ struct SourceMetadata {
   std::map<std::string, SourceTopic> topics;
 };
 
-// Returns OK, or an error that says that the source has refused to do `what`. If the link lacks a
-// permission, the error has the code INVALID_CONFIG and names `permission`.
+// Converts an error code from the source cluster to a status. `what` names the attempted action. If
+// the link lacks a permission, the error has the code INVALID_CONFIG and names `permission`.
 absl::Status SourceError(kafka::ErrorCode code, const char* what, const char* permission);
 // Returns the CORRUPT_MESSAGE for an answer of a source that has this defect.
 absl::Status InvalidAnswer(const std::string& defect);

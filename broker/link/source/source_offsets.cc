@@ -17,7 +17,7 @@ namespace {
 
 using ListedBounds = std::map<std::pair<std::string, int32_t>, absl::StatusOr<SourceBounds>>;
 
-Future<absl::Status> ListOneBound(SourceCluster& source, std::string endpoint,
+Future<absl::Status> ListOneBound(SourceClient& source, std::string endpoint,
                                   kafka::ListOffsetsRequest request, Offset SourceBounds::*bound,
                                   ListedBounds& listed) {
   constexpr int64_t kEarliest = -2;
@@ -54,7 +54,7 @@ absl::Status SourceBounds::Check() const {
 }
 
 Future<std::vector<absl::StatusOr<SourceBounds>>> ReadBounds(
-    SourceCluster& source, std::vector<absl::StatusOr<SourceLeader>> leaders) {
+    SourceClient& source, std::vector<absl::StatusOr<SourceLeader>> leaders) {
   std::map<std::string, kafka::ListOffsetsRequest> requests;
   ListedBounds listed;
   for (const auto& leader : leaders) {
@@ -84,7 +84,7 @@ Future<std::vector<absl::StatusOr<SourceBounds>>> ReadBounds(
   co_return results;
 }
 
-Future<std::vector<int64_t>> FindOpenProducers(SourceCluster& source, SourceLeader leader) {
+Future<std::vector<int64_t>> FindOpenProducers(SourceClient& source, SourceLeader leader) {
   kafka::DescribeProducersRequest request;
   request.topics.push_back({leader.topic, {leader.partition}});
   const auto response = co_await source.Call(leader.endpoint, std::move(request), 0, 0);
@@ -98,7 +98,7 @@ Future<std::vector<int64_t>> FindOpenProducers(SourceCluster& source, SourceLead
   co_return open;
 }
 
-Future<std::string> DescribeProducer(SourceCluster& source, int64_t producer) {
+Future<std::string> DescribeProducer(SourceClient& source, int64_t producer) {
   if (producer < 0) co_return "a producer without idempotence";
   kafka::ListTransactionsRequest request;
   request.producer_id_filters = {producer};

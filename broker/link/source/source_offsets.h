@@ -6,7 +6,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "broker/link/source/source_cluster.h"
+#include "broker/link/source/source_client.h"
 #include "broker/link/source/source_metadata.h"
 #include "common/base/executor/future.h"
 #include "common/base/types/ids.h"
@@ -16,7 +16,7 @@ namespace conclave::link {
 
 // The log start, the last stable offset and the high watermark of a partition of the source.
 struct SourceBounds {
-  // Returns an error unless all three are offsets that a link accepts.
+  // Returns an error unless `start`, `stable_end` and `end` are in the range that a link accepts.
   absl::Status Check() const;
 
   Offset start{-1};
@@ -24,17 +24,18 @@ struct SourceBounds {
   Offset end{-1};
 };
 
-// Returns one result for each partition. It sends three requests to each leader. A partition gets
-// an error if its leader has another epoch, or does not know its high watermark yet (KIP-207).
+// Reads the log start, the last stable offset and the high watermark of each source partition. It
+// sends three requests to each leader. A partition gets an error if its leader has another epoch,
+// or does not know its high watermark yet (KIP-207).
 Future<std::vector<absl::StatusOr<SourceBounds>>> ReadBounds(
-    SourceCluster& source, std::vector<absl::StatusOr<SourceLeader>> leaders);
+    SourceClient& source, std::vector<absl::StatusOr<SourceLeader>> leaders);
 
 // Returns up to three producers that have an open transaction in the partition, as far as the
 // source reports them.
-Future<std::vector<int64_t>> FindOpenProducers(SourceCluster& source, SourceLeader leader);
+Future<std::vector<int64_t>> FindOpenProducers(SourceClient& source, SourceLeader leader);
 
 // Returns a text such as "producer 7", with the transactional id if the source reports one.
-Future<std::string> DescribeProducer(SourceCluster& source, int64_t producer);
+Future<std::string> DescribeProducer(SourceClient& source, int64_t producer);
 
 }  // namespace conclave::link
 

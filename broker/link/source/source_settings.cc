@@ -13,7 +13,7 @@
 namespace conclave::link {
 
 Future<absl::StatusOr<std::map<std::string, absl::StatusOr<SourceSettings>>>> ReadSettings(
-    SourceCluster& source, std::string endpoint, SettingsOwner owner,
+    SourceClient& source, std::string endpoint, SettingsOwner owner,
     std::vector<std::string> names) {
   constexpr int8_t kSetForTopic = 1;
   std::map<std::string, absl::StatusOr<SourceSettings>> results;
@@ -42,7 +42,7 @@ Future<absl::StatusOr<std::map<std::string, absl::StatusOr<SourceSettings>>>> Re
   co_return results;
 }
 
-Future<absl::StatusOr<std::optional<std::vector<v1::Acl>>>> ReadAcls(SourceCluster& source) {
+Future<absl::StatusOr<std::optional<std::vector<v1::Acl>>>> ReadAcls(SourceClient& source) {
   constexpr int8_t kAny = 1;
   constexpr int8_t kAllow = 3;
   constexpr int8_t kLiteral = 3;

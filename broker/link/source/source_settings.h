@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "broker/link/source/source_cluster.h"
+#include "broker/link/source/source_client.h"
 #include "common/base/executor/future.h"
 #include "common/base/types/strong_int.h"
 #include "common/data/metadata/topic.h"
@@ -24,17 +24,17 @@ struct SourceSettings {
   std::set<std::string> own;
 };
 
-// The values are Kafka's numbers.
+// The resource type in a DescribeConfigs request, with Kafka's numbers.
 enum class SettingsOwner : int8_t { kTopic = 2, kBroker = 4 };
 
-// Returns one result for each name. Only a broker itself describes its settings, so `endpoint` must
-// then be its address. For topics it may be empty.
+// Reads the settings of the named topics or brokers from the source cluster. For a broker's
+// settings, `endpoint` must be the address of that broker. For topic settings it may be empty.
 Future<absl::StatusOr<std::map<std::string, absl::StatusOr<SourceSettings>>>> ReadSettings(
-    SourceCluster& source, std::string endpoint, SettingsOwner owner,
+    SourceClient& source, std::string endpoint, SettingsOwner owner,
     std::vector<std::string> names);
 
-// Returns all ACLs of the source; nullopt if it has no authorizer. They may fail CheckAcl().
-Future<absl::StatusOr<std::optional<std::vector<v1::Acl>>>> ReadAcls(SourceCluster& source);
+// Returns all ACLs of the source; nullopt if it has no authorizer. The ACLs are not validated.
+Future<absl::StatusOr<std::optional<std::vector<v1::Acl>>>> ReadAcls(SourceClient& source);
 
 }  // namespace conclave::link
 

@@ -20,23 +20,23 @@ using AclResource = std::pair<v1::ResourceType, std::string>;
 
 // Describes which ACLs of a source a link copies.
 struct AclPlan {
-  // Gives each resource the ACLs that apply to it at the source, rewritten for exactly its name. A
-  // resource gets no ACL that allows something unless it can get all that deny something. Returns
-  // an error if the result would be too large.
+  // Gives each resource the ACLs that apply to it at the source, rewritten as literal ACLs for its
+  // name. A resource gets no ALLOW ACLs unless all its DENY ACLs can be copied. Returns an error if
+  // the result would be too large.
   static absl::StatusOr<AclPlan> Make(const std::vector<v1::Acl>& source,
                                       const std::set<AclResource>& resources, bool with_wildcards);
 
-  // Leaves the ACLs of a group as they are, and reports each denial that `present` therefore lacks.
-  // Returns true if it also lacks a permission.
+  // Removes a group from the plan, so that its ACLs stay unchanged. Adds each planned DENY ACL that
+  // is not in `present` to `omissions`. Returns true if `present` lacks a planned ALLOW ACL.
   bool LeaveAlone(const std::string& group, const AclSet& present);
-  // Drops the permissions for a group that `present` lacks, and returns true if there were any.
-  // Denials and revocations stay in the plan.
+  // Removes a group's ALLOW ACLs from the plan if they are not yet in `present`. Returns true if it
+  // removed any. DENY ACLs and deletions of ACLs stay in the plan.
   bool AllowNothingNew(const std::string& group, const AclSet& present);
-  // Reports each of the `own` ACLs that allows something on a resource of the plan, and that
-  // `source` lacks.
+  // Adds a text to `omissions` for each ALLOW ACL of this cluster (`own`) that applies to a planned
+  // resource and does not exist at the source.
   void ReportSurplus(const std::vector<v1::Acl>& own, const std::vector<v1::Acl>& source);
 
-  // Each resource has an entry, unless its name is "*".
+  // The ACLs to copy, by resource. Each resource has an entry, unless its name is "*".
   std::map<AclResource, AclSet> wanted;
   // The ACLs of the source that are left out because they allow something with a wildcard.
   AclSet wildcards;

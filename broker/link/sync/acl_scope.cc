@@ -28,7 +28,7 @@ void ProtectGroupsWithOwnAcls(const MetadataImage& image, uint64_t link, AclScop
 
 }  // namespace
 
-Future<AclScope> AclScope::Find(const LinkEnds& ends, const CopiedGroups& groups) {
+Future<AclScope> AclScope::Find(const LinkClusters& ends, const MirroredGroups& groups) {
   const MetadataImage image = ends.local.image();
   AclScope scope;
   if (image.links().Find(ends.link.id()) == nullptr) co_return scope;

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "broker/link/sync/acl_plan.h"
-#include "broker/link/sync/local_cluster.h"
+#include "broker/link/sync/destination_cluster.h"
 #include "broker/link/sync/offset_sync.h"
 #include "common/base/executor/future.h"
 #include "common/base/types/strong_int.h"
@@ -14,17 +14,18 @@ namespace conclave::link {
 
 // The topics and groups for which a link looks at the ACLs of its source.
 struct AclScope {
-  // `groups` are those that have offsets in linked topics at the source. The result also has the
-  // groups that only have copied ACLs, so that the source can still revoke those.
-  static Future<AclScope> Find(const LinkEnds& ends, const CopiedGroups& groups);
+  // Finds the topics and groups whose ACLs the link copies. `groups` are those that have offsets in
+  // linked topics at the source. The result also includes groups whose ACLs were copied earlier, so
+  // that the link still deletes ACLs that the source revokes.
+  static Future<AclScope> Find(const LinkClusters& ends, const MirroredGroups& groups);
 
   std::set<AclResource> resources;
-  // A source can claim any name by committing an offset. So the link changes no ACLs of the groups
-  // that applications of this cluster use. Such a group has moved to this cluster, or has offsets
-  // that the link has not copied.
+  // The link changes no ACLs of groups that are in use in this cluster: moved groups, and groups
+  // with offsets that the link has not copied. Otherwise the source could gain control of any
+  // group's ACLs by committing an offset under its name.
   std::set<std::string> moved_groups;
   std::set<std::string> groups_with_other_offsets;
-  // The link allows nothing new in the groups for which an operator has created an ACL here.
+  // The link adds no ALLOW ACLs to the groups for which an operator has created an ACL here.
   std::set<std::string> groups_with_own_acls;
 };
 

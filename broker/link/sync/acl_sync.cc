@@ -80,8 +80,8 @@ std::vector<v1::UpdateLinkRequest> AclRequests(const MetadataImage& image, uint6
 
 }  // namespace
 
-Future<absl::StatusOr<std::vector<std::string>>> SyncAcls(const LinkEnds& ends,
-                                                          const CopiedGroups& groups) {
+Future<absl::StatusOr<std::vector<std::string>>> SyncAcls(const LinkClusters& ends,
+                                                          const MirroredGroups& groups) {
   std::vector<std::string> omissions;
   const v1::LinkAcls choice = ends.link.settings().acls();
   if (choice == v1::LINK_ACLS_NONE) co_return omissions;

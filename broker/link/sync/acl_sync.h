@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "broker/link/sync/local_cluster.h"
+#include "broker/link/sync/destination_cluster.h"
 #include "broker/link/sync/offset_sync.h"
 #include "common/base/executor/future.h"
 #include "common/base/types/strong_int.h"
@@ -14,8 +14,8 @@ namespace conclave::link {
 
 // Copies the ACLs in the AclScope of the link. Returns texts for operators that name the ACLs which
 // it has left out.
-Future<absl::StatusOr<std::vector<std::string>>> SyncAcls(const LinkEnds& ends,
-                                                          const CopiedGroups& groups);
+Future<absl::StatusOr<std::vector<std::string>>> SyncAcls(const LinkClusters& ends,
+                                                          const MirroredGroups& groups);
 
 }  // namespace conclave::link
 

@@ -27,7 +27,7 @@ struct OffsetRound {
     v1::CopyOffsetsRequest::Offset offset;
     offset.set_topic_id(topic.id.ToBytes());
     offset.set_partition(key.second);
-    // An offset has a meaning here only if the copy agrees with the present leader of the source.
+    // An offset has a meaning here only if the mirror agrees with the present leader of the source.
     const auto copy = copies.find({topic.id, PartitionIndex(key.second)});
     const auto leader =
         ends.source.metadata()->GetLeader(key.first, topic.record.source_topic_id(), key.second);
@@ -45,7 +45,8 @@ struct OffsetRound {
     return offset;
   }
 
-  Future<bool> Copy(const std::string& name, const SourceGroup& source, CopiedGroup& copied) const {
+  Future<bool> Copy(const std::string& name, const SourceGroup& source,
+                    MirroredGroup& copied) const {
     copied.error = source.error;
     copied.is_share_group = source.is_share_group;
     copied.has_members_at_source = source.has_members;
@@ -75,23 +76,24 @@ struct OffsetRound {
     co_return true;
   }
 
-  const LinkEnds& ends;
+  const LinkClusters& ends;
   const LinkedTopics& topics;
-  const CopiedGroups& previous;
-  const CopyReports copies;
+  const MirroredGroups& previous;
+  const MirrorReports copies;
 };
 
 }  // namespace
 
-bool CopiedGroup::HasMoved() const {
+bool MirroredGroup::HasMoved() const {
   return has_members_here ||
          std::ranges::any_of(positions, [](const auto& entry) { return entry.second.has_moved; });
 }
 
-Future<absl::StatusOr<CopiedGroups>> SyncOffsets(const LinkEnds& ends, const LinkedTopics& topics,
-                                                 const CopiedGroups& previous,
-                                                 bool requires_stable) {
-  CopiedGroups copied;
+Future<absl::StatusOr<MirroredGroups>> SyncOffsets(const LinkClusters& ends,
+                                                   const LinkedTopics& topics,
+                                                   const MirroredGroups& previous,
+                                                   bool requires_stable) {
+  MirroredGroups copied;
   if (topics.empty()) co_return copied;
   const NameFilter filter(ends.link.settings());
   const GroupQuery query{[&](const std::string& group) { return filter.SelectsGroup(group); },

@@ -18,7 +18,7 @@ void RefineShareStart(int64_t stable_end, SourceGroup::Commit& start) {
   }
 }
 
-Future<absl::Status> RefineShareGroups(SourceCluster& source, const LinkedTopics& topics,
+Future<absl::Status> RefineShareGroups(SourceClient& source, const LinkedTopics& topics,
                                        std::map<std::string, SourceGroup>& groups) {
   std::set<std::string> stopped;
   LinkedTopics queues;

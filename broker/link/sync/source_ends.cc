@@ -24,7 +24,7 @@ int64_t CountLate(const v1::LinkedTopicRecord& topic, const SourceEnd& end) {
 }
 
 // Names the late offsets of each partition, and for the first partition also the producer.
-Future<bool> AddLateWriters(SourceCluster& source, const v1::LinkedTopicRecord& topic,
+Future<bool> AddLateWriters(SourceClient& source, const v1::LinkedTopicRecord& topic,
                             const std::vector<SourceEnd>& partitions, v1::LateWrites& late) {
   constexpr int kMaxLatePartitions = 1000;
   for (const SourceEnd& end : partitions) {
@@ -45,7 +45,7 @@ Future<bool> AddLateWriters(SourceCluster& source, const v1::LinkedTopicRecord& 
 
 }  // namespace
 
-Future<SourceEnds> ReadSourceEnds(SourceCluster& source, const LinkedTopics& topics) {
+Future<SourceEnds> ReadSourceEnds(SourceClient& source, const LinkedTopics& topics) {
   const std::shared_ptr<const SourceMetadata> metadata = source.metadata();
   SourceEnds ends;
   std::vector<absl::StatusOr<SourceLeader>> leaders;
@@ -68,7 +68,7 @@ Future<SourceEnds> ReadSourceEnds(SourceCluster& source, const LinkedTopics& top
   co_return ends;
 }
 
-Future<std::vector<v1::LateWrites>> FindLateWrites(SourceCluster& source, LinkedTopics topics,
+Future<std::vector<v1::LateWrites>> FindLateWrites(SourceClient& source, LinkedTopics topics,
                                                    std::vector<v1::LateWrites> previous) {
   constexpr size_t kMaxLateTopics = 20;
   std::erase_if(topics, [](const auto& entry) { return !entry.second.record.is_promoted(); });

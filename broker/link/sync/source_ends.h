@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "broker/link/source/source_cluster.h"
+#include "broker/link/source/source_client.h"
 #include "broker/link/source/source_metadata.h"
 #include "broker/link/source/source_offsets.h"
 #include "common/base/executor/future.h"
@@ -25,12 +25,13 @@ struct SourceEnd {
 // The partitions of each topic in their order, by the name of the topic.
 using SourceEnds = std::map<std::string, std::vector<SourceEnd>>;
 
-// Returns an entry for each partition that a topic has here or at the source.
-Future<SourceEnds> ReadSourceEnds(SourceCluster& source, const LinkedTopics& topics);
+// Reads the leaders and the offsets of `topics` from the source cluster. Returns an entry for each
+// partition that a topic has here or at the source.
+Future<SourceEnds> ReadSourceEnds(SourceClient& source, const LinkedTopics& topics);
 
-// Returns up to 20 promoted topics for which the source has records beyond the promoted ends. For a
-// topic whose ends the source does not report, it keeps the entry of `previous`.
-Future<std::vector<v1::LateWrites>> FindLateWrites(SourceCluster& source, LinkedTopics topics,
+// Returns up to 20 promoted topics that have received records at the source since their promotion.
+// For a topic whose end offsets the source does not report, it keeps the entry of `previous`.
+Future<std::vector<v1::LateWrites>> FindLateWrites(SourceClient& source, LinkedTopics topics,
                                                    std::vector<v1::LateWrites> previous);
 
 }  // namespace conclave::link

@@ -32,15 +32,14 @@ bool IsUpToDate(const MetadataImage& image, uint64_t link, const std::string& na
 absl::Status CheckIsOriginal(const SourceSettings& settings) {
   const auto origin = settings.values.find(kLinkSourceClusterId);
   if (origin == settings.values.end()) return absl::OkStatus();
-  return MakeError(
-      v1::POLICY_VIOLATION,
-      absl::StrCat("the source has only a read-only copy of it from the cluster ", origin->second,
+  return MakeError(v1::POLICY_VIOLATION,
+                   "the source has only a read-only copy of it from the cluster ", origin->second,
                    ", which may lack records of this cluster. If that copy should replace the "
-                   "topic here, first run 'conclave link promote' at the source"));
+                   "topic here, first run 'conclave link promote' at the source");
 }
 
-// The source may have become a copy since the operator has allowed the take-over.
-absl::Status CheckTakeOver(const LinkEnds& ends, const std::string& name,
+// The source may have become a mirror since the operator has allowed the take-over.
+absl::Status CheckTakeOver(const LinkClusters& ends, const std::string& name,
                            const SourceSettings& settings) {
   const MetadataImage& image = ends.local.image();
   const Topic* topic = image.FindTopic(name);
@@ -50,7 +49,7 @@ absl::Status CheckTakeOver(const LinkEnds& ends, const std::string& name,
   return takes_over ? CheckIsOriginal(settings) : absl::OkStatus();
 }
 
-Future<absl::Status> SyncSomeTopics(const LinkEnds& ends, const SourceMetadata& metadata,
+Future<absl::Status> SyncSomeTopics(const LinkClusters& ends, const SourceMetadata& metadata,
                                     std::vector<std::string> names, TopicOmissions& omissions) {
   CO_ASSIGN_OR_RETURN(
       const auto settings,
@@ -103,7 +102,7 @@ std::vector<std::string> SelectedTopics(const MetadataImage& image, const v1::Li
   return names;
 }
 
-Future<absl::StatusOr<TopicOmissions>> SyncTopics(const LinkEnds& ends) {
+Future<absl::StatusOr<TopicOmissions>> SyncTopics(const LinkClusters& ends) {
   const std::shared_ptr<const SourceMetadata> metadata = ends.source.metadata();
   const std::vector<std::string> names = SelectedTopics(ends.local.image(), ends.link, *metadata);
   TopicOmissions omissions;
@@ -115,7 +114,7 @@ Future<absl::StatusOr<TopicOmissions>> SyncTopics(const LinkEnds& ends) {
   co_return omissions;
 }
 
-Future<absl::Status> CheckAreOriginals(SourceCluster& source, std::vector<std::string> names) {
+Future<absl::Status> CheckAreOriginals(SourceClient& source, std::vector<std::string> names) {
   for (size_t i = 0; i < names.size(); i += kTopicsAtOnce) {
     const auto some = std::span(names).subspan(i, std::min(kTopicsAtOnce, names.size() - i));
     CO_ASSIGN_OR_RETURN(
@@ -124,8 +123,8 @@ Future<absl::Status> CheckAreOriginals(SourceCluster& source, std::vector<std::s
     for (const auto& [name, read] : settings) {
       const absl::Status checked = read.ok() ? CheckIsOriginal(*read) : read.status();
       if (!checked.ok())
-        co_return MakeError(ErrorCodeOf(checked),
-                            absl::StrCat("cannot take over topic ", name, ": ", checked.message()));
+        co_return MakeError(ErrorCodeOf(checked), "cannot take over topic ", name, ": ",
+                            checked.message());
     }
   }
   co_return absl::OkStatus();

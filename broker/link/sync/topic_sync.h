@@ -7,7 +7,7 @@
 
 #include "absl/status/statusor.h"
 #include "broker/link/source/source_metadata.h"
-#include "broker/link/sync/local_cluster.h"
+#include "broker/link/sync/destination_cluster.h"
 #include "common/base/executor/future.h"
 #include "common/base/types/strong_int.h"
 #include "common/data/metadata/image.h"
@@ -32,11 +32,11 @@ std::vector<std::string> SelectedTopics(const MetadataImage& image, const v1::Li
 
 // Creates the selected topics, and gives them the partitions and the settings that they have at the
 // source. The metadata of the source must be fresh.
-Future<absl::StatusOr<TopicOmissions>> SyncTopics(const LinkEnds& ends);
+Future<absl::StatusOr<TopicOmissions>> SyncTopics(const LinkClusters& ends);
 
-// Returns an error unless the source has the originals of these topics. A link must not take a
-// topic over from a copy, which may lag behind, and may even be fed by that topic.
-Future<absl::Status> CheckAreOriginals(SourceCluster& source, std::vector<std::string> names);
+// Returns an error if one of these topics is itself a mirror at the source. An existing local topic
+// must not follow such a mirror, which may lag behind, or may even be mirroring that local topic.
+Future<absl::Status> CheckAreOriginals(SourceClient& source, std::vector<std::string> names);
 
 }  // namespace conclave::link
 

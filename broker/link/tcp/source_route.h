@@ -23,7 +23,7 @@ struct SourceRoute {
 
   // The addresses of the host, the preferred one first.
   std::vector<Address> addresses;
-  // It is nullptr if the login does not use TLS.
+  // The TLS context; nullptr if the login does not use TLS.
   std::shared_ptr<ssl_ctx_st> tls;
   // The name for TLS's server name indication; empty if the host is an IP address.
   std::string server_name;

@@ -46,12 +46,14 @@ class SourceStream : public Stream, private SocketPoller::Watcher {
   // Tries the next address of the route. `last_error` is the errno of the previous attempt.
   void ConnectToNext(int last_error);
   void FinishConnecting();
-  // Reads and delivers frames for one turn. The handler may destroy this object.
+  // Reads and delivers frames. After kBytesPerTurn bytes, it continues in a later task. The handler
+  // may destroy this object.
   void Read();
   void ScheduleRead();
   // Reads once into the current frame or its length. Returns false if reading cannot go on now.
   bool Receive();
-  // Returns 0 if the socket has no bytes for now, and CANCELLED at its end.
+  // Reads plaintext bytes, and returns their number. Returns 0 if the socket has no bytes for now,
+  // and CANCELLED if the peer has closed the connection.
   absl::StatusOr<size_t> ReadPlain(std::span<char> into);
   void Write();
   // Closes the stream after an error of the socket or of TLS.
@@ -66,7 +68,8 @@ class SourceStream : public Stream, private SocketPoller::Watcher {
 
   SourceRoute route_;
   size_t next_address_ = 0;
-  // This timer ends an attempt to connect if the host has further addresses.
+  // The timeout after which the stream tries the host's next address. It is not set for the last
+  // address.
   std::optional<TimerId> attempt_timer_;
   FileDescriptor socket_{-1};
   uint64_t poller_id_ = 0;
@@ -80,7 +83,8 @@ class SourceStream : public Stream, private SocketPoller::Watcher {
   bool has_received_frame_ = false;
   bool wants_frames_ = true;
   bool is_read_scheduled_ = false;
-  // True if pending_bytes() has promised a call of OnDrained().
+  // True if the stream must call OnDrained() when its send queue empties. pending_bytes() sets
+  // this.
   mutable bool owes_drained_ = false;
   Lifetime lifetime_;
 };

@@ -28,7 +28,8 @@ class TcpSourceNetwork : public SourceNetwork {
   SystemClock clock_;
   Mutex mutex_;
   std::map<Executor*, SocketPoller> pollers_ ABSL_GUARDED_BY(mutex_);
-  // An endpoint always uses the same resolver, so that one slow name cannot block all of them.
+  // The threads for DNS lookups. An endpoint always uses the same resolver thread, so that slow DNS
+  // lookups of one host cannot block all threads.
   std::map<size_t, ThreadExecutor> resolvers_ ABSL_GUARDED_BY(mutex_);
 };
 

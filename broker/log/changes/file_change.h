@@ -28,17 +28,19 @@ class FileChange {
   using Work = absl::AnyInvocable<absl::Status()>;
   using Apply = absl::AnyInvocable<absl::Status(const absl::Status&)>;
 
-  // `what` completes the sentence "The broker cannot ...", and must be a literal. `work` must own
-  // everything that it uses, except for the file system.
+  // `what` names the change in errors. It completes the sentence "The broker cannot ...", and must
+  // be a literal. `work` must own everything that it uses, except for the file system.
   FileChange(Kind kind, const char* what, Work work, Apply apply = nullptr)
       : kind_(kind), what_(what), work_(std::move(work)), apply_(std::move(apply)) {}
 
   Kind kind() const { return kind_; }
   const char* what() const { return what_; }
 
-  // Blocks on disk I/O. The log may be destroyed meanwhile, but its directory must stay in place.
+  // Does the disk work of the change, and blocks. The log may be destroyed meanwhile, but its
+  // directory must stay in place.
   void Run() { result_ = work_(); }
-  // Returns the result of the change. Do not call this if the log has been destroyed.
+  // Applies the result of Run() to the log, and returns the final status. Do not call this if the
+  // log has been destroyed.
   absl::Status Finish() { return apply_ ? apply_(result_) : result_; }
   // Calls Run() and Finish() on this thread.
   absl::Status RunNow() {

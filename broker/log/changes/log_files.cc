@@ -11,7 +11,7 @@ LogFiles LogFiles::Clone() const {
                 directory,
                 config,
                 {},
-                std::make_unique<DerivedState>(*derived),
+                std::make_unique<DerivedLogState>(*derived),
                 compaction,
                 start,
                 first_batch,

@@ -12,10 +12,10 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/log/changes/log_config.h"
-#include "broker/log/derived/derived_state.h"
+#include "broker/log/checkpoints/compaction_state.h"
+#include "broker/log/derived/derived_log_state.h"
 #include "broker/log/derived/producer_state.h"
 #include "broker/log/segments/segment.h"
-#include "broker/log/small_files/compaction_state.h"
 #include "common/base/fs/file_system.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
@@ -33,7 +33,8 @@ struct LogFiles {
   // copy, while this object still describes the log as it was before.
   LogFiles Clone() const;
 
-  // Both offsets already include a truncation or a reset that could not be finished.
+  // log_start() and log_end() return the log's offset range. An interrupted truncation or reset
+  // counts as if it had completed.
   Offset log_start() const { return unfinished_reset ? unfinished_reset->to : start; }
   Offset log_end() const {
     if (unfinished_reset) return unfinished_reset->to;
@@ -51,16 +52,17 @@ struct LogFiles {
   FileSystem* fs = nullptr;
   std::string directory;
   LogConfig config;
-  // Never empty. Segments that end at or below `start` have not been deleted yet.
+  // The segments, the oldest first; never empty. They include segments below the log start that
+  // await deletion.
   std::vector<std::unique_ptr<Segment>> segments;
-  std::unique_ptr<DerivedState> derived;
+  std::unique_ptr<DerivedLogState> derived;
   CompactionState compaction;
   // The stored log start offset, and the base offset of the batch that contains it.
   Offset start;
   Offset first_batch;
-  // The time of the first append to the newest segment, if this process made it. Record timestamps
-  // are used only if this is not set. Otherwise a producer that sends old data would start a new
-  // segment with each batch.
+  // The time of the first append to the newest segment, if this process made it. The segment's age
+  // for `segment.ms` counts from this time, and from record timestamps only if it is not set.
+  // Otherwise a producer that sends old data would start a new segment with each batch.
   std::optional<WallTime> active_since;
   // True while the marker file `truncated-to` exists. It limits the recovery point after a restart.
   bool truncation_announced = false;
@@ -69,7 +71,8 @@ struct LogFiles {
 
   // The new log end of a truncation that has failed half way.
   std::optional<Offset> unfinished_cut;
-  // True if that truncation must still rebuild the state of the producers.
+  // True if the interrupted truncation (`unfinished_cut`) must still rebuild the state of the
+  // producers.
   bool must_replay_producers = false;
   // A reset that was interrupted because the disk was full.
   std::optional<Reset> unfinished_reset;

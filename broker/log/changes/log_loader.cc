@@ -10,12 +10,12 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "broker/log/checkpoints/known_damage.h"
+#include "broker/log/checkpoints/sealed_json.h"
 #include "broker/log/derived/producer_json.h"
 #include "broker/log/segments/interrupted_write.h"
 #include "broker/log/segments/log_damage.h"
 #include "broker/log/segments/segment_swap.h"
-#include "broker/log/small_files/known_damage.h"
-#include "broker/log/small_files/sealed_json.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 
@@ -445,7 +445,7 @@ absl::Status Loader::OpenAll() {
 absl::Status Loader::LoadDerived() {
   const Offset start = log_.segments.front()->base_offset();
   const Offset end = log_.segments.back()->next_offset();
-  log_.derived = std::make_unique<DerivedState>(fs_, directory_);
+  log_.derived = std::make_unique<DerivedLogState>(fs_, directory_);
   RETURN_IF_ERROR(log_.derived->Load(start, end));
   const Offset from = log_.derived->incomplete_from();
   for (const auto& segment : log_.segments) {
@@ -529,7 +529,7 @@ absl::StatusOr<std::unique_ptr<Segment>> ApplyReset(FileSystem& fs, const std::s
   const absl::Status forgotten = fs.RemoveFile(JoinPath(directory, kCompactionFile));
   if (!forgotten.ok() && !absl::IsNotFound(forgotten)) return forgotten;
   // The stored leader epochs and producers belong to the deleted batches.
-  DerivedState derived(fs, directory);
+  DerivedLogState derived(fs, directory);
   RETURN_IF_ERROR(derived.Reset(offset, producers));
   auto segment = Segment::Create(fs, directory, offset, index_interval_bytes);
   if (!segment.ok()) return segment;

@@ -10,10 +10,10 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "broker/log/derived/derived_state.h"
+#include "broker/log/checkpoints/compaction_state.h"
+#include "broker/log/derived/derived_log_state.h"
 #include "broker/log/derived/producer_state.h"
 #include "broker/log/segments/segment.h"
-#include "broker/log/small_files/compaction_state.h"
 #include "common/base/fs/file_system.h"
 #include "common/base/types/ids.h"
 
@@ -54,7 +54,7 @@ struct LoadOptions {
   std::string quarantine_directory;
   // The end of the partition's records in the bucket, if it has any. If missing segments leave a
   // gap after this offset, all later segments go to `quarantine_directory`. A partition cannot have
-  // a gap, so keeping them would cost all records in the bucket.
+  // a gap, so keeping these segments would mean discarding all records in the bucket.
   std::optional<Offset> bucket_end;
   int64_t index_interval_bytes = 4096;
   // Returns true if the caller can append all records from this offset on again, with at least this
@@ -68,7 +68,7 @@ struct LoadOptions {
 struct LoadedLog {
   // The segments of the log, at least one. Each begins at the end of the previous one.
   std::vector<std::unique_ptr<Segment>> segments;
-  std::unique_ptr<DerivedState> derived;
+  std::unique_ptr<DerivedLogState> derived;
   CompactionState compaction;
   // The log start offset. It lies in the first segment, unless the deletion of segments was
   // interrupted.

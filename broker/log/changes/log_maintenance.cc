@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "broker/log/changes/log_loader.h"
-#include "broker/log/small_files/known_damage.h"
+#include "broker/log/checkpoints/known_damage.h"
 #include "common/base/error/status_macros.h"
 
 namespace conclave::log {

@@ -6,9 +6,9 @@
 #include <set>
 #include <vector>
 
+#include "broker/log/changes/derived_state_checkpoint.h"
+#include "broker/log/changes/durability_tracker.h"
 #include "broker/log/changes/file_change.h"
-#include "broker/log/changes/log_checkpoint.h"
-#include "broker/log/changes/log_durability.h"
 #include "broker/log/changes/log_files.h"
 #include "common/base/types/ids.h"
 
@@ -21,21 +21,22 @@ namespace conclave::log {
 // Not thread-safe. The references must outlive it.
 class LogMaintenance {
  public:
-  LogMaintenance(LogFiles& log, LogDurability& durability)
+  LogMaintenance(LogFiles& log, DurabilityTracker& durability)
       : log_(log), durability_(durability), checkpoint_(log, durability) {}
 
   // --- Requests; see the methods of PartitionLog
 
   void RequestRoll() { wants_roll_ = true; }
-  // Requests to store that tombstones below `below` may be missing. Returns false if the stored
-  // value needs no change.
+  // Requests to store on disk that tombstones below the offset `below` may have been removed.
+  // Returns false if the stored value needs no change.
   bool RequestRemovedTombstones(Offset below);
   void RequestLogStart(Offset offset);
   void RequestCheckpoint() { checkpoint_.Request(log_.active().base_offset()); }
   void RequestMarkerRemoval() { wants_marker_removal_ = true; }
   void RequestSpaceRelease() { wants_space_release_ = log_.active().has_reserved_space(); }
   void RequestIndexRepair(Offset segment) { wrong_indexes_.insert(segment); }
-  // Sets the offsets of known damage. With `must_store`, requests that they are stored.
+  // Sets the offsets at which the log is known to be corrupt. With `must_store`, also requests to
+  // write them to disk.
   void SetDamage(std::vector<Offset> offsets, bool must_store);
   const std::vector<Offset>& damage() const { return damage_; }
   // Cancels requests that a truncation or a reset has made obsolete. All records from `end` on were
@@ -44,20 +45,21 @@ class LogMaintenance {
 
   // --- Changes
 
-  // Returns true if Begin() or BeginForAppends() may have a change.
+  // Returns true if Begin() or BeginForAppends() may return maintenance work.
   bool IsDue() const;
   bool IsLogStartDue() const { return wanted_start_ > log_.start; }
   // Returns true if a change waits until the segments are synced.
   bool AwaitsSync() const { return checkpoint_.AwaitsSync(); }
-  // Returns the next change that appends do not need; nullopt if there is none. The kinds take
-  // turns, so that one that keeps failing does not block the rest.
+  // Returns the next change that appends do not need; nullopt if there is none. The kinds of
+  // changes are tried round-robin, so that one failing kind does not block the other kinds.
   std::optional<FileChange> Begin();
-  // Each of these returns one kind of change; nullopt if it is not due.
+  // BeginForAppends() returns work that appends wait for, such as a roll. BeginDamageStore()
+  // returns the write of the known corrupt offsets. Both return nullopt if nothing is due.
   std::optional<FileChange> BeginForAppends();
   std::optional<FileChange> BeginDamageStore();
 
  private:
-  // Returns the greater of `below` and the stored value, which is first limited to the log end.
+  // Returns the new value for `tombstones_removed_below`: max(below, min(stored value, log end)).
   Offset RemovedTombstonesFor(Offset below) const;
   // Returns true if the files of the segment at this index may be deleted now.
   bool CanRemove(size_t index) const;
@@ -74,15 +76,15 @@ class LogMaintenance {
   std::optional<FileChange> BeginIndexRepair();
 
   LogFiles& log_;
-  LogDurability& durability_;
-  LogCheckpoint checkpoint_;
+  DurabilityTracker& durability_;
+  DerivedStateCheckpoint checkpoint_;
   bool wants_roll_ = false;
   std::optional<Offset> wanted_removed_tombstones_;
   Offset wanted_start_;
   bool wants_removal_ = false;
   bool wants_marker_removal_ = false;
   bool wants_space_release_ = false;
-  // The base offsets of segments.
+  // The base offsets of the segments whose indexes must be rebuilt.
   std::set<Offset> wrong_indexes_;
   std::vector<Offset> damage_;
   bool wants_damage_store_ = false;

@@ -15,7 +15,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/journal/journal.h"
-#include "broker/log/changes/unsynced_bytes.h"
+#include "broker/log/changes/unsynced_tail_buffer.h"
 #include "common/base/executor/mutex.h"
 #include "common/base/fs/file_system.h"
 #include "common/base/types/ids.h"
@@ -31,10 +31,10 @@ struct LogPosition {
   uint64_t byte = 0;
 };
 
-// The end of a log while a sync waits for the disk. Thread-safe.
-class AppendedEnd {
+// The log end, shared with a queued sync so that the sync also covers later appends. Thread-safe.
+class LogEndDuringSync {
  public:
-  explicit AppendedEnd(const LogPosition& end) : end_(end) {}
+  explicit LogEndDuringSync(const LogPosition& end) : end_(end) {}
 
   void Set(const LogPosition& end) {
     const MutexLock lock(mutex_);
@@ -56,14 +56,14 @@ class AppendedEnd {
 // truncate or delete segments in the meantime.
 class LogSync {
  public:
-  // If a log has more new records than this, its segments are synced instead. Writing them twice
-  // would take longer than the sync.
+  // If a log has more bytes of new records than this, it skips the journal and syncs its segments.
+  // Writing the records to the journal, too, would take longer than that sync.
   static constexpr uint64_t kMaxJournaledBytes = 64 << 10;
 
   // Writes the new records of several logs to the journal of their data directory, and syncs them
   // together. Skips logs whose segments must be synced, or that have more than `max_bytes` of new
   // records; is_in_journal() is false for them, and they need Run(). Returns the result for the
-  // others.
+  // logs that were not skipped.
   static absl::Status RunInJournal(std::span<LogSync* const> syncs,
                                    uint64_t max_bytes = kMaxJournaledBytes);
 
@@ -80,7 +80,8 @@ class LogSync {
   // disk in between.
   bool low_priority() const { return low_priority_; }
   void set_low_priority(bool low_priority) { low_priority_ = low_priority; }
-  // Allows RunInJournal(), because only new records must become durable. False by default.
+  // True if RunInJournal() may be used: the caller needs durable records, but not synced segment
+  // files. False by default.
   bool may_use_journal() const { return may_use_journal_; }
   void set_may_use_journal(bool may_use_journal) { may_use_journal_ = may_use_journal; }
   // True if the new records are in the journal, and the segments still need a sync.
@@ -94,15 +95,15 @@ class LogSync {
   size_t files() const { return files_.size(); }
 
  private:
-  friend class LogDurability;
+  friend class DurabilityTracker;
 
   LogSync(FileSystem& fs, std::string directory) : fs_(&fs), directory_(std::move(directory)) {}
 
-  // Does the work of RunInJournal() for as many of the first syncs as fit into one write. Returns
-  // their number; 0 if the journal has no space.
+  // Writes the new records of the first `syncs` to the journal, as many as fit into one write.
+  // Returns the number of handled syncs; 0 if the journal has no space.
   static absl::StatusOr<size_t> RunSomeInJournal(std::span<LogSync* const> syncs,
                                                  uint64_t max_bytes);
-  // Returns the new records if the journal can have them.
+  // Returns the new records if they can be written to the journal.
   std::optional<journal::Journal::Records> TakeNewRecords(uint64_t max_bytes);
 
   FileSystem* fs_;
@@ -113,22 +114,23 @@ class LogSync {
   LogPosition covers_;
   // The log end after appends since BeginSync(). nullptr if the sync does not include the newest
   // segment.
-  std::shared_ptr<const AppendedEnd> appended_;
+  std::shared_ptr<const LogEndDuringSync> appended_;
   // The number of truncations and resets of the log when this was created.
   uint64_t generation_ = 0;
   // The base offsets of the segments whose files this syncs, and whether it includes their index
   // files.
   std::vector<std::pair<Offset, bool>> segments_;
 
-  // nullptr if the log has no journal, or if the journal cannot have its new records.
+  // The journal for the new records; nullptr if the log has none, or if its new records cannot be
+  // written to the journal.
   std::shared_ptr<journal::Journal> journal_;
   PartitionId log_;
   // The file with the new records, and the position of the first one.
   std::shared_ptr<File> newest_;
   uint64_t new_from_ = 0;
   // This copy in memory usually has the new records, so that the file need not be read.
-  std::shared_ptr<UnsyncedBytes> unsynced_;
-  // Becomes true if the log is truncated.
+  std::shared_ptr<UnsyncedTailBuffer> unsynced_;
+  // Becomes true if the log is truncated. The journal then skips the records of this sync.
   std::shared_ptr<const std::atomic<bool>> is_void_;
   bool may_use_journal_ = false;
   bool is_in_journal_ = false;

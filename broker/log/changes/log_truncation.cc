@@ -12,7 +12,7 @@
 
 namespace conclave::log {
 
-LogTruncation::LogTruncation(const LogFiles& log, LogDurability& durability)
+LogTruncation::LogTruncation(const LogFiles& log, DurabilityTracker& durability)
     : log_(log.Clone()),
       journal_(durability.journal()),
       id_(durability.log()),
@@ -103,7 +103,7 @@ absl::Status LogTruncation::Cut(Offset offset) {
 }
 
 absl::Status LogTruncation::ReplayProducers() {
-  DerivedState& derived = *log_.derived;
+  DerivedLogState& derived = *log_.derived;
   derived.BeginReplay(log_.segments.front()->base_offset());
   for (const auto& segment : log_.segments) {
     RETURN_IF_ERROR(
@@ -147,7 +147,7 @@ absl::Status LogTruncation::ResetTo(Offset offset, ProducerState::Producers prod
   return log_.derived->Reset(offset, producers, epoch_before);
 }
 
-void LogTruncation::ApplyTo(LogFiles& log, LogDurability& durability) {
+void LogTruncation::ApplyTo(LogFiles& log, DurabilityTracker& durability) {
   log_.config = log.config;
   log = std::move(log_);
   durability.SegmentsRemoved(log.segments);

@@ -6,7 +6,7 @@
 
 #include "absl/status/status.h"
 #include "broker/journal/journal.h"
-#include "broker/log/changes/log_durability.h"
+#include "broker/log/changes/durability_tracker.h"
 #include "broker/log/changes/log_files.h"
 #include "broker/log/derived/producer_state.h"
 #include "common/base/types/ids.h"
@@ -22,15 +22,16 @@ namespace conclave::log {
 class LogTruncation {
  public:
   // Clones `log`. A sync that is already running will not advance the durable offset.
-  LogTruncation(const LogFiles& log, LogDurability& durability);
+  LogTruncation(const LogFiles& log, DurabilityTracker& durability);
 
-  // See PartitionLog::BeginTruncation() and BeginReset(). Both block on disk I/O.
+  // TruncateTo() removes the records from `offset` on. ResetTo() removes all records, and restarts
+  // the log at `offset`. Both block on disk I/O.
   absl::Status TruncateTo(Offset offset);
   absl::Status ResetTo(Offset offset, ProducerState::Producers producers,
                        std::optional<LeaderEpoch> epoch_before = std::nullopt);
 
   // Applies the completed steps to `log` and `durability`. Call it after an error, too.
-  void ApplyTo(LogFiles& log, LogDurability& durability);
+  void ApplyTo(LogFiles& log, DurabilityTracker& durability);
 
  private:
   absl::Status FinishReplacement();
@@ -47,7 +48,8 @@ class LogTruncation {
   const Offset synced_;
   const Offset recoverable_;
 
-  // Set when the records from this offset on have stopped being durable.
+  // The offset to which ApplyTo() lowers the log's durable offsets; nullopt if the truncation has
+  // not affected them yet.
   std::optional<Offset> durable_end_;
   bool has_begun_to_cut_ = false;
   bool has_reset_ = false;

@@ -25,9 +25,10 @@ bool IsPlausibleTimestamp(int64_t timestamp_ms, WallTime now);
 bool IsNewestSegmentAged(const LogFiles& log, WallTime now);
 
 // Returns true if a batch with `timestamp_ms` must not join a segment that begins at `first_ms`,
-// because it is at least `segment.ms` younger (KIP-33). Otherwise a copy of a log would keep its
-// oldest records as long as its newest ones. Only timestamps within the retention time count, which
-// limits the number of segments that a producer can cause.
+// because it is at least `segment.ms` younger (KIP-33). Otherwise a replica that catches up would
+// put old and new records into one segment, and retention would delete the old records too late.
+// Only timestamps within the retention time count, which limits the number of segments that a
+// producer can cause.
 bool ExceedsSegmentSpan(const LogConfig& config, int64_t first_ms, int64_t timestamp_ms,
                         WallTime now);
 

@@ -17,7 +17,8 @@ namespace conclave::log {
 // Run() may be called on any thread, and the other methods on the thread of the log.
 class SegmentReplacement {
  public:
-  // Continues the interrupted replacement of `log`, if it has one.
+  // Prepares the replacement. If an earlier replacement in `log` was interrupted, this object
+  // resumes it.
   SegmentReplacement(const LogFiles& log, Offset base, Offset end);
 
   // Renames and deletes the files, and opens the new segment. Blocks on disk I/O.
@@ -37,8 +38,10 @@ class SegmentReplacement {
   const Offset log_start_;
   // True if the replacement is committed on disk, so that recovery would complete it after a crash.
   bool is_committed_;
-  // The results of Run(). Compaction may have merged the batch at the log start with earlier ones.
+  // The new segment, which Run() has opened.
   std::unique_ptr<Segment> segment_;
+  // The base offset of the batch at the log start. Compaction may have merged that batch with
+  // earlier batches.
   Offset first_batch_;
 };
 

@@ -20,11 +20,12 @@ class AbortedTransactions {
   }
 
   // Returns the first offset of the transaction to which a batch or a marker belongs; nullopt if it
-  // belongs to none of these.
+  // belongs to no aborted transaction in this set.
   std::optional<Offset> FirstOffsetOf(const BatchHeader& header) const;
-  // Returns true if the batch has records of one of these transactions.
+  // Returns true if the batch has records of an aborted transaction in this set.
   bool Contains(const BatchHeader& header) const;
-  // Replaces these batches by empty ones with the same offsets. `batches` must be whole batches.
+  // Replaces the batches of aborted transactions by empty batches with the same offsets. `batches`
+  // must be whole batches.
   Buffer Hide(Buffer batches) const;
 
  private:

@@ -34,7 +34,8 @@ class EpochCache {
   // ignored.
   bool AddBatch(LeaderEpoch epoch, Offset start);
 
-  // Returns nullopt if the log has no records with an epoch.
+  // Returns the latest leader epoch and its start offset; nullopt if the log has no records with an
+  // epoch.
   std::optional<EpochStart> last() const;
 
   // Returns the greatest epoch that is not greater than `asked`, and its end offset. An epoch ends

@@ -11,10 +11,12 @@ namespace conclave::log {
 // Converts producers to the JSON array `producers` that several files contain; see
 // docs/formats-log.md.
 nlohmann::json ProducersToJson(const ProducerState::Producers& producers);
-// Throws nlohmann::json::exception if `array` has another form.
+// Parses the result of ProducersToJson(). Throws nlohmann::json::exception if `array` has another
+// form.
 ProducerState::Producers ProducersFromJson(const nlohmann::json& array);
 
-// The same for the object `transactions` in the file `producers`.
+// These functions convert transactions to and from the JSON object `transactions` in the file
+// `producers`.
 nlohmann::json TransactionsToJson(const TransactionIndex& index);
 TransactionIndex TransactionsFromJson(const nlohmann::json& object);
 

@@ -10,14 +10,13 @@
 namespace conclave::log {
 namespace {
 
-Classification Refuse(Classification::Kind kind, v1::ErrorCode code, const BatchHeader& header,
-                      const std::string& why) {
-  Classification result;
+SequenceCheck Refuse(SequenceCheck::Kind kind, v1::ErrorCode code, const BatchHeader& header,
+                     const std::string& why) {
+  SequenceCheck result;
   result.kind = kind;
-  result.status = MakeError(
-      code, absl::StrCat("producer ", header.producer_id.value(), " (epoch ",
-                         header.producer_epoch.value(), ") sent sequences ", header.base_sequence,
-                         " to ", header.last_sequence(), "; ", why));
+  result.status = MakeError(code, "producer ", header.producer_id.value(), " (epoch ",
+                            header.producer_epoch.value(), ") sent sequences ",
+                            header.base_sequence, " to ", header.last_sequence(), "; ", why);
   return result;
 }
 
@@ -70,13 +69,13 @@ bool ProducerState::HasEnded(ProducerId id, ProducerEpoch epoch, int32_t number)
          (marker && marker->epoch == epoch && IsAtOrBefore(number, marker->number));
 }
 
-Classification ProducerState::Classify(const BatchHeader& header) const {
-  using Kind = Classification::Kind;
+SequenceCheck ProducerState::Classify(const BatchHeader& header) const {
+  using Kind = SequenceCheck::Kind;
   if (!header.has_producer() || header.is_control()) return {};
   const auto found = producers_.find(header.producer_id);
   if (found == producers_.end()) {
     if (header.base_sequence == 0) return {};
-    Classification result;
+    SequenceCheck result;
     result.kind = Kind::kUnknownProducer;
     return result;
   }

@@ -34,7 +34,7 @@ struct RememberedMarker {
   friend bool operator==(const RememberedMarker&, const RememberedMarker&) = default;
 };
 
-struct Classification {
+struct SequenceCheck {
   // kUnknownProducer is a new batch of an unknown producer whose sequence number is not 0.
   enum class Kind { kNew, kDuplicate, kOutOfOrder, kFenced, kUnknownProducer };
   Kind kind = Kind::kNew;
@@ -54,16 +54,17 @@ class ProducerState {
  public:
   static constexpr size_t kRememberedBatches = 5;
 
-  // If there are more producers than this, the ones with the oldest last batch are removed, unless
-  // they have an open transaction.
+  // If there are more than `max_producers` producers, the ones with the oldest last batch are
+  // removed, unless they have an open transaction.
   explicit ProducerState(size_t max_producers = 100'000) : max_producers_(max_producers) {}
 
   // Returns what the batch is: new, a duplicate, or invalid. A batch without a producer id is
   // always new.
-  Classification Classify(const BatchHeader& header) const;
+  SequenceCheck Classify(const BatchHeader& header) const;
 
   // Returns true if a marker has ended this transaction of the producer, or if the producer has a
-  // greater epoch by now. Its markers and its verifications are then late, and must be ignored.
+  // greater epoch by now. Further markers and verification results for the transaction are then
+  // stale, and must be ignored.
   bool HasEnded(ProducerId id, ProducerEpoch epoch, int32_t number) const;
 
   // Adds a batch that was appended at the offset in its header. This checks nothing, because the
@@ -83,14 +84,16 @@ class ProducerState {
 
   void Clear() { producers_.clear(); }
 
-  // A producer expires if its last batch or marker is below the offset for its kind.
+  // A producer expires if its last batch or marker is below the offset `below`. For a transactional
+  // producer, the limit is `transactional_below`.
   struct Expiry {
     Offset below;
     Offset transactional_below;
   };
   // Removes the expired producers, except those with an open transaction. Returns their number.
   size_t Expire(const Expiry& expiry, const TransactionIndex& transactions);
-  // Returns the offset for Expire() that keeps the `count` producers that have written last.
+  // Returns the expiry offset with which Expire() keeps only the `count` most recently active
+  // producers.
   Offset OffsetThatKeeps(size_t count) const;
 
   struct Producer {
@@ -101,16 +104,17 @@ class ProducerState {
     std::optional<RememberedMarker> marker = std::nullopt;
 
     ProducerEpoch epoch() const;
-    // Returns the last batch if it has the present epoch; otherwise nullptr.
+    // Returns the last batch if it has the current epoch; otherwise nullptr.
     const RememberedBatch* LastOfEpoch() const;
-    // The last offset of its last batch or marker.
+    // The last offset of the producer's last batch or marker.
     Offset last_offset() const;
 
     friend bool operator==(const Producer&, const Producer&) = default;
   };
   using Producers = std::map<ProducerId, Producer>;
   const Producers& producers() const { return producers_; }
-  // Returns the batches below `end`. A log that begins at `end` does not contain them.
+  // Returns the producers with only their batches below `end`. A log that begins at `end` cannot
+  // rebuild this state from its own batches.
   Producers Below(Offset end) const;
   // Adds a producer from a stored file or from the leader.
   void Restore(ProducerId id, Producer producer);

@@ -10,7 +10,7 @@ namespace {
 
 class ProducerStateTest : public testing::Test {
  protected:
-  using Kind = Classification::Kind;
+  using Kind = SequenceCheck::Kind;
 
   BatchHeader Batch(int32_t sequence) const {
     BatchBuilder builder;

@@ -30,13 +30,15 @@ class TransactionIndex {
     ProducerId producer;
     Offset first_offset;
     Offset marker;
-    // All transactions that began below this offset had ended with this marker.
+    // The last stable offset just after the abort marker: all transactions that began below it had
+    // ended.
     Offset stable_after;
     friend bool operator==(const Aborted&, const Aborted&) = default;
   };
   struct Marker {
     Offset offset;
-    // All transactions that began below this offset had ended before this marker.
+    // The last stable offset just before this marker: all transactions that began below it had
+    // ended.
     Offset stable_before;
     friend bool operator==(const Marker&, const Marker&) = default;
   };
@@ -44,7 +46,8 @@ class TransactionIndex {
   struct Contents {
     std::map<ProducerId, Open> open;
     std::deque<Aborted> aborted;
-    // The markers that may not be committed yet, and at least kRecentMarkers.
+    // All markers that may still be above the high watermark, and at least the newest
+    // kRecentMarkers markers.
     std::deque<Marker> markers;
     friend bool operator==(const Contents&, const Contents&) = default;
   };
@@ -67,7 +70,8 @@ class TransactionIndex {
   // Reports that all batches below `offset` are committed, so that old markers can be forgotten.
   void MarkCommitted(Offset offset);
 
-  // Returns the offset below which every transaction has a committed marker.
+  // Returns the offset below which every transaction has ended with a marker below the high
+  // watermark.
   Offset LastStableOffset(Offset high_watermark) const;
   // Returns the aborted transactions that a read of [from, limit) may meet. Lowers `limit` if there
   // are more than about `max_count`; it stays greater than `from`.

@@ -17,7 +17,7 @@ struct ClosedSegment {
   Offset end;
   uint64_t size_bytes = 0;
   // The time of the first batch and of the newest record. The time of the last write replaces
-  // timestamps that cannot be right; see PartitionLog::ApplyRetention(). If such a segment is
+  // timestamps that cannot be right; see segment_ages.h. If such a segment is
   // already compacted, its `first_time` is unknown and set to 1970.
   WallTime first_time;
   WallTime newest_time;

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "absl/strings/escaping.h"
-#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "broker/log/segments/batch_scanner.h"
 #include "broker/log/segments/segment.h"
@@ -92,13 +91,13 @@ absl::StatusOr<Offset> BaseOf(const std::string& path, std::string_view suffix) 
   const size_t slash = path.rfind('/');
   std::string name = slash == std::string::npos ? path : path.substr(slash + 1);
   if (!name.ends_with(suffix)) {
-    return MakeError(v1::INVALID_REQUEST, absl::StrCat(path, " is not an index file of a segment"));
+    return MakeError(v1::INVALID_REQUEST, path, " is not an index file of a segment");
   }
   name.replace(name.size() - suffix.size(), suffix.size(), ".log");
   const auto base = ParseSegmentName(name);
   if (base) return *base;
-  return MakeError(v1::INVALID_REQUEST,
-                   absl::StrCat(path, " does not have a base offset of 20 digits as its name"));
+  return MakeError(v1::INVALID_REQUEST, path,
+                   " does not have a base offset of 20 digits as its name");
 }
 
 }  // namespace
@@ -118,10 +117,10 @@ absl::Status DumpSegment(FileSystem& fs, const std::string& path, bool records,
     emit(json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
   }
   if (scanner.stop_reason().empty()) return absl::OkStatus();
-  return MakeError(v1::STORAGE_ERROR,
-                   absl::StrCat(path, ": at byte ", scanner.position(), ": ", scanner.stop_reason(),
-                                ". This is normal at the end of a log that is in use; otherwise "
-                                "the file is damaged from there on"));
+  return MakeError(v1::STORAGE_ERROR, path, ": at byte ", scanner.position(), ": ",
+                   scanner.stop_reason(),
+                   ". This is normal at the end of a log that is in use; otherwise "
+                   "the file is damaged from there on");
 }
 
 absl::Status DumpIndex(FileSystem& fs, const std::string& path, const EmitLine& emit) {

@@ -4,7 +4,6 @@
 
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/buffer/buffer.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
@@ -29,10 +28,9 @@ absl::StatusOr<std::unique_ptr<IndexFile>> IndexFile::Open(FileSystem& fs, const
     }
   }
   if (!file.ok()) {
-    return MakeError(ErrorCodeOf(file.status()),
-                     absl::StrCat(std::string(file.status().message()),
-                                  ". The file is an index, which the broker rebuilds if it is "
-                                  "missing. Move it away, unless the disk has failed"));
+    return MakeError(ErrorCodeOf(file.status()), std::string(file.status().message()),
+                     ". The file is an index, which the broker rebuilds if it is "
+                     "missing. Move it away, unless the disk has failed");
   }
   const uint64_t stray = (*file)->size() % entry_bytes;
   if (stray != 0) {

@@ -27,7 +27,7 @@ class IndexFile {
 
   size_t count() const { return (file_->size() + tail_.size()) / entry_bytes_; }
 
-  // Returns the present entries, for reading.
+  // Returns the current entries, for reading.
   IndexView View() const { return IndexView(file_, tail_, entry_bytes_); }
 
   // Adds an entry. It stays in memory and is written later together with others. If a write fails,

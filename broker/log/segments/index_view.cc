@@ -2,7 +2,6 @@
 
 #include <glog/logging.h>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 
@@ -14,8 +13,7 @@ absl::StatusOr<std::string> IndexView::Entry(size_t i) const {
   if (at >= file_bytes_) return tail_.substr(at - file_bytes_, entry_bytes_);
   auto bytes = file_->ReadAt(at, entry_bytes_);
   if (bytes.ok() && bytes->size() != entry_bytes_) {
-    return MakeError(v1::STORAGE_ERROR,
-                     absl::StrCat(file_->path(), " was truncated while it was read"));
+    return MakeError(v1::STORAGE_ERROR, file_->path(), " was truncated while it was read");
   }
   return bytes;
 }

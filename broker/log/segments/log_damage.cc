@@ -37,15 +37,13 @@ std::string RepairAdvice(const LogDamage& damage) {
 }
 
 absl::Status DamageError(const LogDamage& damage) {
-  absl::Status status =
-      MakeError(v1::STORAGE_ERROR,
-                absl::StrCat(damage.file, " is damaged at byte ", damage.position, ": ",
-                             damage.what, ". Offsets ", damage.first_missing.value(), " to ",
-                             damage.end_missing.value() - 1,
-                             damage.surplus.empty() ? " cannot be read" : " are in two segments",
-                             ". Nothing was deleted. If another replica is in sync, the broker "
-                             "copies the log from it. If not, ",
-                             RepairOf(damage)));
+  absl::Status status = MakeError(
+      v1::STORAGE_ERROR, damage.file, " is damaged at byte ", damage.position, ": ", damage.what,
+      ". Offsets ", damage.first_missing.value(), " to ", damage.end_missing.value() - 1,
+      damage.surplus.empty() ? " cannot be read" : " are in two segments",
+      ". Nothing was deleted. If another replica is in sync, the broker "
+      "copies the log from it. If not, ",
+      RepairOf(damage));
   const nlohmann::json json = {{"file", damage.file},
                                {"position", damage.position},
                                {"first", damage.first_missing.value()},

@@ -23,9 +23,9 @@ struct LogDamage {
   Offset first_missing;
   Offset end_missing;
   std::string what;
-  // Set if no records are missing, but two segments contain the offsets above. Names the segment
-  // files that an operator can move out of the directory, because other segments contain all their
-  // offsets. "?" if there is no such file.
+  // Set if no records are missing, but two segments contain the offsets [first_missing,
+  // end_missing). Names the segment files that an operator can move out of the directory, because
+  // other segments contain all their offsets. "?" if there is no such file.
   std::string surplus = {};
 };
 
@@ -41,8 +41,8 @@ std::string RepairAdvice(const LogDamage& damage);
 // Returns the damage that a DamageError contains; nullopt for any other status.
 std::optional<LogDamage> DamageOf(const absl::Status& status);
 
-// Returns true if `status` is the error of a file that the disk could not read. Its bytes are as
-// lost as damaged ones.
+// Returns true if `status` is the error of a file that the disk could not read. The log treats
+// unreadable bytes like corrupt bytes.
 bool IsReadFailure(const absl::Status& status);
 
 }  // namespace conclave::log

@@ -121,13 +121,14 @@ class Segment {
     return std::exchange(reserved_end_, 0) > 0 ? log_ : nullptr;
   }
 
-  // Returns a view of the present batches. A read that begins at `from` may be faster.
+  // Returns a view of the current batches. `from` is a hint for the offset at which the read will
+  // begin.
   SegmentView View(Offset from) const;
   // Returns true if `view` was made by this segment.
   bool Made(const SegmentView& view) const { return &view.file() == log_.get(); }
-  // Remembers where the read of the view has ended. Returns true if the view has found a wrong
-  // index entry that RepairIndexes() has not removed since. The segment must not have been
-  // truncated since it made the view.
+  // Remembers where the read of the view has ended. Returns true if the indexes need a repair,
+  // because the view has found a wrong entry. The segment must not have been truncated since it
+  // made the view.
   bool FinishRead(const SegmentView& view);
   // Rebuilds the indexes of a segment that is in use.
   absl::Status RepairIndexes();
@@ -178,7 +179,8 @@ class Segment {
   // Reserves disk space if fewer than `bytes` bytes of reserved space are left. Small segments
   // reserve none.
   void Reserve(size_t bytes);
-  // Adds a batch at the end of the segment to the indexes and to the members below.
+  // Adds a batch at the end of the segment to the indexes, and updates the segment's end offset,
+  // epoch and timestamps.
   void AddBatch(uint64_t position, const BatchHeader& header);
   void UpdateSummary(const BatchHeader& header);
   void AppendTimeEntry();
@@ -210,7 +212,8 @@ class Segment {
   std::optional<int64_t> last_time_entry_;
   int64_t bytes_since_entry_ = 0;
   std::string unsound_;
-  // The batches at which the latest reads have ended, the oldest first.
+  // The batches at which the latest reads have ended, the oldest first. A read that continues there
+  // needs no index lookup.
   std::vector<ScannedBatch> known_batches_;
 };
 

@@ -37,7 +37,7 @@ class SegmentView {
     IndexView index;
     IndexView time_index;
     int64_t index_interval_bytes = 0;
-    // How often the segment had rebuilt its indexes.
+    // The number of index repairs of the segment before this view was created.
     uint64_t index_repairs = 0;
     // A batch whose position is known from an earlier read.
     std::optional<ScannedBatch> known_batch;
@@ -91,7 +91,8 @@ class SegmentView {
   absl::StatusOr<uint64_t> Lookup(Offset offset);
   // Returns an offset at or before the first record with this timestamp or a later one.
   absl::StatusOr<Offset> LookupTimestamp(int64_t timestamp_ms);
-  // Returns nullopt if the index entry is wrong.
+  // Returns the offset at which a search for `timestamp_ms` can start; nullopt if the time index
+  // entry is wrong.
   absl::StatusOr<std::optional<Offset>> TryLookupTimestamp(int64_t timestamp_ms);
   absl::StatusOr<std::optional<TimestampedOffset>> FindTimestampIn(const ScannedBatch& batch,
                                                                    int64_t timestamp_ms,

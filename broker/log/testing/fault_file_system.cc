@@ -12,7 +12,7 @@ namespace conclave::log {
 namespace {
 
 absl::Status Failed(const std::string& path, const char* why) {
-  return MakeError(v1::STORAGE_ERROR, absl::StrCat(path, ": ", why));
+  return MakeError(v1::STORAGE_ERROR, path, ": ", why);
 }
 
 // A disk writes each sector completely or not at all.
@@ -33,7 +33,7 @@ class FaultFile : public File {
   absl::Status Append(const Buffer& bytes) override {
     if (fs_.disk_full_) return Failed(path_, "no space is left");
     if (fs_.appends_left_ && --*fs_.appends_left_ < 0) {
-      return MakeError(v1::OUT_OF_RESOURCES, absl::StrCat("append to ", path_, ": no space left"));
+      return MakeError(v1::OUT_OF_RESOURCES, "append to ", path_, ": no space left");
     }
     const std::string content = bytes.ToString();
     const bool alive = !fs_.die_at_ || fs_.operations_ < *fs_.die_at_;
@@ -184,7 +184,7 @@ std::vector<std::string> FaultFileSystem::Paths() const {
 absl::Status FaultFileSystem::TakeDescriptor(const std::string& path) {
   if (!opens_left_) return absl::OkStatus();
   if (*opens_left_ == 0) {
-    return MakeError(v1::OUT_OF_RESOURCES, absl::StrCat("open ", path, ": too many open files"));
+    return MakeError(v1::OUT_OF_RESOURCES, "open ", path, ": too many open files");
   }
   --*opens_left_;
   return absl::OkStatus();

@@ -8,9 +8,9 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "broker/log/checkpoints/boot_file.h"
+#include "broker/log/checkpoints/clean_stop.h"
 #include "broker/log/partition_log.h"
-#include "broker/log/small_files/boot_file.h"
-#include "broker/log/small_files/clean_stop.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/identity/identity.h"
@@ -159,10 +159,8 @@ absl::Status DataDirectory::CheckNoLogTwice() const {
         first.try_emplace({found.identity.topic_id, found.identity.partition}, &found);
     if (is_new) continue;
     return MakeError(
-        v1::STORAGE_ERROR,
-        absl::StrCat(
-            other->second->directory, " and ", found.directory,
-            " are logs of the same partition. Move the outdated one out of the data directory"));
+        v1::STORAGE_ERROR, other->second->directory, " and ", found.directory,
+        " are logs of the same partition. Move the outdated one out of the data directory");
   }
   return absl::OkStatus();
 }
@@ -289,10 +287,9 @@ absl::StatusOr<std::string> DataDirectory::MoveIntoPlace(const log::PartitionIde
     return directory;
   }
   if (ErrorCodeOf(there.status()) == v1::OUT_OF_RESOURCES) return there.status();
-  return MakeError(v1::STORAGE_ERROR,
-                   absl::StrCat("cannot create ", directory,
-                                ": it exists already and does not belong to a known partition. "
-                                "Move it out of the data directory"));
+  return MakeError(v1::STORAGE_ERROR, "cannot create ", directory,
+                   ": it exists already and does not belong to a known partition. "
+                   "Move it out of the data directory");
 }
 
 size_t DataDirectory::MaxCreatedTogether() const {
@@ -440,12 +437,12 @@ absl::StatusOr<DataDirectory::StrayLog> DataDirectory::DescribeStrayLog(
   return stray;
 }
 
-absl::StatusOr<std::shared_ptr<const journal::JournaledRecords>> DataDirectory::ReadOldJournal()
+absl::StatusOr<std::shared_ptr<const journal::RecoveredJournal>> DataDirectory::ReadOldJournal()
     const {
   const MutexLock lock(start_mutex_);
   if (auto known = old_journal_.lock()) return known;
-  ASSIGN_OR_RETURN(auto records, journal::JournaledRecords::Read(fs_, journal_path()));
-  const auto shared = std::make_shared<const journal::JournaledRecords>(std::move(records));
+  ASSIGN_OR_RETURN(auto records, journal::RecoveredJournal::Read(fs_, journal_path()));
+  const auto shared = std::make_shared<const journal::RecoveredJournal>(std::move(records));
   old_journal_ = shared;
   return shared;
 }

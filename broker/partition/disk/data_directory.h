@@ -12,11 +12,11 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/journal/journal.h"
-#include "broker/journal/journaled_records.h"
-#include "broker/log/small_files/offset_checkpoint.h"
-#include "broker/log/small_files/partition_file.h"
-#include "broker/partition/disk/partition_list.h"
-#include "broker/partition/disk/shared_checkpoint.h"
+#include "broker/journal/recovered_journal.h"
+#include "broker/log/checkpoints/offset_checkpoint.h"
+#include "broker/log/checkpoints/partition_file.h"
+#include "broker/partition/disk/partition_list_file.h"
+#include "broker/partition/disk/shared_checkpoint_file.h"
 #include "common/base/executor/mutex.h"
 #include "common/base/fs/file_system.h"
 #include "common/base/types/ids.h"
@@ -37,9 +37,9 @@ namespace conclave::broker {
 //               records, for example because the metadata does not know their topic; only an
 //               operator deletes them
 //   set-aside/  records that a follower has truncated although they may have been acknowledged; see
-//               SetAsideStore
+//               TruncatedRecordStore
 //   journal/    records that are not yet synced in the logs; see Journal
-//   snapshots/  the broker's copy of the metadata; see MetadataStore
+//   snapshots/  the broker's copy of the metadata; see MetadataSnapshotStore
 //   recovery-points, high-watermarks, partitions, clean-stop, boot
 //
 // Thread-safe except for Open().
@@ -66,17 +66,17 @@ class DataDirectory {
       FileSystem& fs, std::string path,
       const journal::Journal::Options& journal = journal::Journal::Options(), int shards = 1);
 
-  // The journal of this process. Before it is started, LogRecovery applies the records in the
-  // journal of the previous process.
+  // Returns the write-ahead journal that all logs in this directory share. Before it is started,
+  // LogRecovery applies the records in the journal of the previous process.
   const std::shared_ptr<journal::Journal>& journal() const { return journal_; }
   std::string journal_path() const;
   // Reads the journal of the previous process. The shards share the result.
-  absl::StatusOr<std::shared_ptr<const journal::JournaledRecords>> ReadOldJournal() const;
+  absl::StatusOr<std::shared_ptr<const journal::RecoveredJournal>> ReadOldJournal() const;
   std::string set_aside_path() const;
 
   const std::vector<Found>& found() const { return found_; }
   const std::vector<Missing>& missing() const { return missing_; }
-  // Returns the partitions whose logs the broker itself has put here; see PartitionList.
+  // Returns the partitions whose logs the broker itself has put here; see PartitionListFile.
   std::vector<log::PartitionIdentity> ListedPartitions() const { return list_.partitions(); }
   // Stores that these partitions have a log now. If their directories get lost, missing() reports
   // them after the next start.
@@ -101,10 +101,10 @@ class DataDirectory {
   }
   // Removes the clean-stop marker durably. Call this before the first log is opened.
   absl::Status RemoveCleanStop() const;
-  // True if invalid records are damage and not the traces of a power loss. This is the case if the
-  // machine has not been restarted since the last process wrote here: the kernel then still has
-  // everything that it wrote. It is also assumed if the recovery points are lost, because nobody
-  // then knows which records were durable.
+  // True if recovery must treat invalid records as corruption, not as torn writes from a power
+  // loss. This is the case if the machine has not been restarted since the last process wrote here:
+  // the kernel then still has everything that it wrote. It is also assumed if the recovery points
+  // are lost, because nobody then knows which records were durable.
   bool no_torn_writes() const { return no_torn_writes_; }
   // The recovery point from the checkpoint; 0 if there is none.
   Offset RecoveryPointOf(const PartitionId& id) const;
@@ -115,9 +115,9 @@ class DataDirectory {
   // Creates the directories of new partitions with empty logs, and returns their paths. Each
   // directory is created completely or not at all, and needs no further sync. Creating many at once
   // is faster, because they share syncs; MaxCreatedTogether() is the limit. The function may
-  // change the topic names in `identities`; see PartitionList::AddTopics(). After an error, no
-  // directory is left in its place; if that was impossible, the next call accepts the directory as
-  // it is.
+  // change the topic names in `identities`; see PartitionListFile::AddTopics(). After an error, it
+  // undoes the creation of all directories. If that fails for a directory, the next call reuses the
+  // directory.
   absl::StatusOr<std::vector<std::string>> Create(std::span<log::PartitionIdentity> identities,
                                                   const LogNaming& naming = {});
   size_t MaxCreatedTogether() const;
@@ -146,7 +146,7 @@ class DataDirectory {
   struct StrayLog {
     // The name of the directory within stray/.
     std::string name;
-    // It is nullopt if the log's partition.json cannot be read.
+    // The log's partition; nullopt if the log's partition.json cannot be read.
     std::optional<log::PartitionIdentity> identity;
     uint64_t bytes = 0;
   };
@@ -163,7 +163,8 @@ class DataDirectory {
   bool SupportsSyncAll() const { return fs_.SupportsSyncAll(path_); }
   absl::Status SyncAll() const { return fs_.SyncAll(path_); }
 
-  // These functions replace the offsets of one shard in the checkpoint files; see SharedCheckpoint.
+  // These functions replace the offsets of one shard in the checkpoint files; see
+  // SharedCheckpointFile.
   absl::Status WriteRecoveryPoints(const log::OffsetCheckpoint::Offsets& offsets, int shard = 0) {
     return recovery_point_file_->Write(shard, offsets);
   }
@@ -174,8 +175,9 @@ class DataDirectory {
   // Stores the id of the machine's current boot. Call this after all logs have been recovered, and
   // before anything is written to them.
   absl::Status WriteBoot(BrokerEpoch epoch) const;
-  // Removes what WriteBoot() has stored. Call this before the process ends because of a disk error:
-  // the kernel may then show other bytes than the disk has. Later calls of WriteBoot() do nothing.
+  // Removes the stored boot id, so that the next start assumes a power loss. Call this before the
+  // process ends because of a disk error: the kernel may then show other bytes than the disk has.
+  // Later calls of WriteBoot() do nothing.
   void ForgetBoot() const;
 
   const std::string& path() const { return path_; }
@@ -197,7 +199,7 @@ class DataDirectory {
   // Returns an error if two directories have the log of the same partition.
   absl::Status CheckNoLogTwice() const;
   void FindMissing();
-  // Moves a directory into one of the folders above, under `name` or a similar free name. Returns
+  // Moves a directory into `folder`, such as stray/, under `name` or a similar free name. Returns
   // the new path.
   absl::StatusOr<std::string> MoveInto(const char* folder, const std::string& directory,
                                        const std::string& name) const;
@@ -205,8 +207,8 @@ class DataDirectory {
   // The path under new/ where a directory is created. It is renamed when it is complete.
   std::string StagingPathOf(const log::PartitionIdentity& identity) const;
   absl::StatusOr<std::unique_ptr<File>> CreateStaged(const log::PartitionIdentity& identity);
-  // Create the directories under new/ and make them durable, with syncs of their own or with one
-  // sync of the disk.
+  // Both functions create the directories under new/ durably. StageWithOwnSyncs() syncs each
+  // directory, and StageWithOneSync() syncs the whole disk once.
   absl::Status StageWithOwnSyncs(std::span<const log::PartitionIdentity> identities);
   absl::Status StageWithOneSync(std::span<const log::PartitionIdentity> identities);
   absl::StatusOr<std::string> MoveIntoPlace(const log::PartitionIdentity& identity);
@@ -214,7 +216,7 @@ class DataDirectory {
   FileSystem& fs_;
   const std::string path_;
   const std::shared_ptr<journal::Journal> journal_;
-  PartitionList list_;
+  PartitionListFile list_;
   std::vector<Found> found_;
   std::vector<Missing> missing_;
   std::optional<BrokerEpoch> clean_stop_;
@@ -222,11 +224,11 @@ class DataDirectory {
   bool no_torn_writes_ = false;
   log::OffsetCheckpoint::Offsets recovery_points_;
   log::OffsetCheckpoint::Offsets high_watermarks_;
-  std::optional<SharedCheckpoint> recovery_point_file_;
-  std::optional<SharedCheckpoint> high_watermark_file_;
+  std::optional<SharedCheckpointFile> recovery_point_file_;
+  std::optional<SharedCheckpointFile> high_watermark_file_;
   // Protects the start-up steps that every shard requests, so that each step runs only once.
   mutable Mutex start_mutex_;
-  mutable std::weak_ptr<const journal::JournaledRecords> old_journal_ ABSL_GUARDED_BY(start_mutex_);
+  mutable std::weak_ptr<const journal::RecoveredJournal> old_journal_ ABSL_GUARDED_BY(start_mutex_);
   // Held while the boot id is written or removed.
   mutable Mutex boot_mutex_;
   mutable bool has_forgotten_boot_ ABSL_GUARDED_BY(boot_mutex_) = false;

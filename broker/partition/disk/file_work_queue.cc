@@ -36,8 +36,8 @@ void FileWorkQueue::StartJob(size_t lane) {
     is_busy_[lane] = true;
     running_[entry.id];
     // These are two tasks, so that simulations let time pass between the work and its report.
-    workers_[lane]->Post(std::move(job->work));
-    workers_[lane]->Post(
+    io_threads_[lane]->Post(std::move(job->work));
+    io_threads_[lane]->Post(
         [this, executor = &executor_, id = entry.id, lane, done = std::move(job->done)]() mutable {
           executor->Post([this, id, lane, done = std::move(done)]() mutable {
             Finish(id, lane, std::move(done));

@@ -16,9 +16,9 @@
 
 namespace conclave::broker {
 
-// Runs the file operations of partitions on worker threads, so that the shard
-// never waits for them. Each partition has at most one running job. Each lane has its own thread,
-// so that urgent work does not wait for long work of other partitions.
+// Runs the file operations of partitions on I/O threads, so that the shard
+// never waits for them. Each partition has at most one running job. Each lane (a class of work) has
+// its own thread, so that urgent work does not wait for long work of other partitions.
 //
 // Not thread-safe; use it on `executor`. Destroy it after all executors have stopped.
 class FileWorkQueue {
@@ -28,27 +28,27 @@ class FileWorkQueue {
     kAppends,
     // Truncations, moves of the log start offset, and removals of whole logs.
     kRemovals,
-    // All other work, including the deletion of old segment files.
+    // Work that is not urgent, such as the deletion of old segment files.
     kBackground,
   };
   static constexpr size_t kLanes = 3;
-  using Workers = std::array<Executor*, kLanes>;
+  using IoThreads = std::array<Executor*, kLanes>;
 
   struct Job {
-    // Runs on a worker, and must own everything that it uses.
+    // Runs on an I/O thread, and must own everything that it uses.
     Executor::Task work;
-    // Runs afterwards on the executor.
+    // Runs on the shard's executor after `work` has finished.
     Executor::Task done;
   };
-  // Returns nullopt if there is nothing to do any more.
+  // Creates the job just before it runs. Returns nullopt if the job is no longer needed.
   using Begin = absl::AnyInvocable<std::optional<Job>()>;
 
   // The executors must outlive this object.
-  FileWorkQueue(const Workers& workers, Executor& executor)
-      : workers_(workers), executor_(executor) {}
+  FileWorkQueue(const IoThreads& io_threads, Executor& executor)
+      : io_threads_(io_threads), executor_(executor) {}
 
-  // Calls `begin` in a later task, when the lane is free and the partition has no running job. Use
-  // PartitionId() for work that belongs to no partition.
+  // Queues a job. Calls `begin` in a later task, when the I/O thread of `lane` is idle and the
+  // partition has no running job. Use PartitionId() for work that belongs to no partition.
   void Add(const PartitionId& id, Lane lane, Begin begin);
   void Add(const PartitionId& id, Lane lane, Job job) {
     Add(id, lane,
@@ -70,7 +70,7 @@ class FileWorkQueue {
   void StartJob(size_t lane);
   void Finish(const PartitionId& id, size_t lane, Executor::Task done);
 
-  const Workers workers_;
+  const IoThreads io_threads_;
   Executor& executor_;
   std::array<std::deque<Entry>, kLanes> waiting_;
   std::array<bool, kLanes> is_busy_ = {};

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "absl/base/thread_annotations.h"
-#include "broker/partition/disk/journal_limit.h"
+#include "broker/partition/disk/journal_bypass_threshold.h"
 #include "broker/partition/disk/sync_job.h"
 #include "common/base/clock/system_clock.h"
 #include "common/base/executor/cond_var.h"
@@ -14,13 +14,15 @@
 
 namespace conclave::broker {
 
-// Writes the new records of logs to the journal. Records that arrive during one write share the
-// next one. This has a thread of its own, because every acknowledgement waits for it. Thread-safe.
+// Writes the new records of logs to the journal. Records that arrive during one write are batched
+// into the next write. The journal has a thread of its own, because every acknowledgement waits for
+// it. Thread-safe.
 class JournalThread {
  public:
-  // `sync_segments` receives the syncs that the journal cannot replace; see
-  // LogSync::RunInJournal(). `limit` must outlive this object.
-  JournalThread(JournalLimit& limit, std::function<void(std::vector<SyncJob>)> sync_segments)
+  // `sync_segments` receives the jobs that cannot use the journal and must sync their segment
+  // files; see LogSync::RunInJournal(). `limit` must outlive this object.
+  JournalThread(JournalBypassThreshold& limit,
+                std::function<void(std::vector<SyncJob>)> sync_segments)
       : limit_(limit), sync_segments_(std::move(sync_segments)), thread_([this] { Work(); }) {}
   // Waits for a running write. Drops everything that has not started.
   ~JournalThread();
@@ -32,7 +34,7 @@ class JournalThread {
   void RunTogether(std::vector<SyncJob> jobs) const;
 
   const SystemClock clock_;
-  JournalLimit& limit_;
+  JournalBypassThreshold& limit_;
   const std::function<void(std::vector<SyncJob>)> sync_segments_;
   Mutex mutex_;
   CondVar wake_;

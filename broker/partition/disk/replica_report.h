@@ -15,7 +15,7 @@ namespace conclave::broker {
 // current report.
 struct ReplicaReport {
   struct Damage {
-    // Describes the file and the offsets to an operator.
+    // Describes the damaged file and the affected offsets to an operator.
     std::string what;
     // True if the log is open, so that the undamaged records can be served. Also true if the log is
     // new and could not be created yet.
@@ -24,13 +24,14 @@ struct ReplicaReport {
     friend bool operator==(const Damage&, const Damage&) = default;
   };
   struct End {
-    // -1 if the log is empty.
+    // The leader epoch of the last record; -1 if the log is empty.
     LeaderEpoch last_epoch;
     Offset log_end;
 
     friend bool operator==(const End&, const End&) = default;
   };
-  // The records at the offsets [first, end) that are in `directory`; see SetAsideStore.
+  // Describes the records [first, end) that a follower saved in `directory` before it truncated
+  // them; see TruncatedRecordStore.
   struct SetAside {
     PartitionId partition;
     Offset first;

@@ -20,7 +20,8 @@ class ShardBarrier {
   // before the first call of Reach().
   void Watch(std::function<void()> on_progress) { watchers_.push_back(std::move(on_progress)); }
 
-  // Does nothing if the shard has reached this step or a later one before.
+  // Reports that `shard` has finished `step`. Does nothing if the shard has reached this step or a
+  // later one before.
   void Reach(int shard, uint64_t step);
   bool HaveAllReached(uint64_t step) const { return least_ >= step; }
 

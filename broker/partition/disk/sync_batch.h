@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "absl/base/thread_annotations.h"
-#include "broker/partition/disk/journal_limit.h"
+#include "broker/partition/disk/journal_bypass_threshold.h"
 #include "broker/partition/disk/sync_job.h"
 #include "common/base/executor/mutex.h"
 
@@ -29,21 +29,22 @@ class SyncBatch {
   static constexpr std::chrono::milliseconds kLongTime{20};
 
   // The batch reports the sizes of its syncs to `limit`, which must outlive this object.
-  SyncBatch(std::vector<SyncJob> jobs, JournalLimit& limit)
+  SyncBatch(std::vector<SyncJob> jobs, JournalBypassThreshold& limit)
       : jobs_(std::move(jobs)), limit_(limit) {}
 
-  // Runs syncs until all have begun. Returns true if this thread has finished the last one.
+  // Runs syncs of this batch on the calling thread until no sync is left to start. Returns true if
+  // this thread has finished the batch's last sync.
   bool Work();
 
  private:
   std::optional<SyncJob> TakeNext();
-  // Records the end of a job. Returns true if it was the last one.
+  // Marks a job as finished. Returns true if all jobs of the batch have finished.
   bool Finish(SyncJob job);
 
   Mutex mutex_;
   std::vector<SyncJob> jobs_ ABSL_GUARDED_BY(mutex_);
-  JournalLimit& limit_;
-  // The numbers of the jobs that have begun, and that have ended.
+  JournalBypassThreshold& limit_;
+  // How many jobs have begun.
   size_t taken_ ABSL_GUARDED_BY(mutex_) = 0;
   size_t finished_ ABSL_GUARDED_BY(mutex_) = 0;
   std::vector<SyncJob> unreported_ ABSL_GUARDED_BY(mutex_);

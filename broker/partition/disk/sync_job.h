@@ -11,7 +11,7 @@
 
 namespace conclave::broker {
 
-// A sync that waits for a thread, or has just run.
+// A request to sync one log, with its completion callback and its result.
 struct SyncJob {
   log::LogSync sync;
   Executor* executor;

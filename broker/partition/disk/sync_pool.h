@@ -11,7 +11,7 @@
 
 #include "absl/base/thread_annotations.h"
 #include "absl/functional/any_invocable.h"
-#include "broker/partition/disk/journal_limit.h"
+#include "broker/partition/disk/journal_bypass_threshold.h"
 #include "broker/partition/disk/journal_thread.h"
 #include "broker/partition/disk/sync_batch.h"
 #include "broker/partition/disk/sync_job.h"
@@ -27,9 +27,10 @@ namespace conclave::broker {
 // - Syncs run in batches; see SyncBatch. One thread takes all waiting syncs, and others help it if
 //   there are many. Syncs that arrive meanwhile form the next batch. If a batch takes long, the
 //   next one starts beside it.
-// - Syncs that may use the broker's own journal go to JournalThread first. Only those that it
-//   passes on run as described above.
-// - Syncs with low priority run one after the other, with pauses in which the disk serves others.
+// - Syncs that may use the broker's own journal go to JournalThread first. They join a batch only
+// if the journal cannot replace them.
+// - Syncs with low priority run one after the other, with pauses in which the disk serves other
+// I/O.
 class SyncPool : public SyncRunner {
  public:
   // A batch gets one more thread for every four syncs.
@@ -58,17 +59,18 @@ class SyncPool : public SyncRunner {
   void StartBatch() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void HelpBatch() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void WorkOn(std::shared_ptr<SyncBatch> batch) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
-  // Runs syncs with low priority. Returns the remaining ones to the queue if urgent syncs need this
-  // thread.
+  // Runs syncs with low priority. Puts the remaining syncs back into the queue if urgent syncs need
+  // this thread.
   void RunLowPriority(Jobs jobs);
   bool IsThreadNeeded();
 
-  JournalLimit journal_limit_{log::LogSync::kMaxJournaledBytes};
+  JournalBypassThreshold journal_limit_{log::LogSync::kMaxJournaledBytes};
   Mutex mutex_;
   CondVar wake_;
   std::deque<absl::AnyInvocable<void()>> tasks_ ABSL_GUARDED_BY(mutex_);
   Jobs syncs_ ABSL_GUARDED_BY(mutex_);
-  // This queue has one entry for each further thread that a running batch can use.
+  // The running batches of syncs that need more threads. A batch appears once for each thread that
+  // it needs.
   std::deque<std::shared_ptr<SyncBatch>> help_wanted_ ABSL_GUARDED_BY(mutex_);
   // The number of threads that may still join a running batch. It starts two below the size of the
   // pool, so that helping cannot occupy all threads.
@@ -77,7 +79,8 @@ class SyncPool : public SyncRunner {
   bool low_priority_running_ ABSL_GUARDED_BY(mutex_) = false;
   int idle_threads_ ABSL_GUARDED_BY(mutex_) = 0;
   int running_batches_ ABSL_GUARDED_BY(mutex_) = 0;
-  // While a batch is running, the next one may start at this time.
+  // The time from which the next batch of syncs may start, even if the previous batch is still
+  // running.
   Time next_batch_at_ ABSL_GUARDED_BY(mutex_);
   // True if an idle thread waits for `next_batch_at_`.
   bool has_timed_waiter_ ABSL_GUARDED_BY(mutex_) = false;

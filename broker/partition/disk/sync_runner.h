@@ -8,17 +8,17 @@
 
 namespace conclave::broker {
 
-// Runs work that waits for the disk, away from the thread that owns the logs. In production these
-// are worker threads (SyncPool), in simulations events in virtual time. Syncs of different logs and
+// Runs work that waits for the disk, away from the thread that owns the logs. In production, I/O
+// threads run the work (SyncPool). Simulations run it in virtual time. Syncs of different logs and
 // other tasks may run in parallel. Thread-safe.
 class SyncRunner {
  public:
   virtual ~SyncRunner() = default;
 
-  // Runs the sync of each job, and then its `done` once on its executor, unless the executor stops
-  // first. The jobs of one call share a write to the journal.
+  // Runs the sync of each job. Then calls the job's `done` once on the job's executor, unless that
+  // executor stops first. The jobs of one call share a write to the journal.
   virtual void Run(std::vector<SyncJob> jobs) = 0;
-  // Runs any other task. The task reports its result itself.
+  // Runs a blocking task that is not a log sync. The task reports its result itself.
   virtual void RunTask(absl::AnyInvocable<void()> task) = 0;
 };
 

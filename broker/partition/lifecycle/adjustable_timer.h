@@ -22,7 +22,8 @@ class AdjustableTimer {
     started_at_ = executor_.clock().Now();
     Arm();
   }
-  // The new delay counts from the last call of Start().
+  // Changes the delay, also for a running timer. The new delay counts from the last call of
+  // Start().
   void SetDelay(Duration delay) {
     if (std::exchange(delay_, delay) == delay || !timer_) return;
     executor_.Cancel(*timer_);

@@ -9,11 +9,11 @@
 #include <utility>
 
 #include "absl/status/status.h"
-#include "broker/log/small_files/offset_checkpoint.h"
+#include "broker/log/checkpoints/offset_checkpoint.h"
 #include "broker/partition/disk/data_directory.h"
-#include "broker/partition/disk/run_state.h"
-#include "broker/partition/replica/partition_states.h"
-#include "broker/partition/replica/pending_replicas.h"
+#include "broker/partition/disk/shard_run_state.h"
+#include "broker/partition/replica/dirty_replica_queue.h"
+#include "broker/partition/replica/local_partition_registry.h"
 #include "common/base/executor/executor.h"
 
 namespace conclave::broker {
@@ -33,8 +33,8 @@ class Checkpointer {
   static constexpr int kRecoveryPointSeconds = 60;
 
   // `background` runs tasks that block on disk I/O for a long time.
-  Checkpointer(std::shared_ptr<DataDirectory> directory, PartitionStates& partitions,
-               PendingReplicas& pending, RunState& run_state, Executor& executor,
+  Checkpointer(std::shared_ptr<DataDirectory> directory, LocalPartitionRegistry& partitions,
+               DirtyReplicaQueue& pending, ShardRunState& run_state, Executor& executor,
                Executor& background, int shard = 0)
       : directory_(std::move(directory)),
         partitions_(partitions),
@@ -55,11 +55,12 @@ class Checkpointer {
   // Reports that the log of a partition was removed or replaced.
   void MarkStale(const PartitionId& id) { stale_[id] = {}; }
   bool IsStale(const PartitionId& id) const { return stale_.contains(id); }
-  // Returns true if the file may have a high watermark beyond the end of the replica's log. It then
-  // begins to write the file again, unless a write is running.
+  // Returns true if the checkpoint file may have a high watermark beyond the end of the replica's
+  // log. In that case, starts to rewrite the file, unless a write is running.
   bool CorrectHighWatermark(const Replica& replica);
 
-  // Writes both files on this thread. `replicas` are the closed logs. Use it for a clean stop.
+  // Writes the checkpoints of high watermarks and recovery points on the calling thread. `replicas`
+  // are the closed logs. Use it for a clean stop.
   template <class Replicas>
   absl::Status StoreClosed(const Replicas& replicas) {
     Offsets high_watermarks = OffsetsOfDamagedLogs(&DataDirectory::StoredHighWatermarkOf);
@@ -72,17 +73,18 @@ class Checkpointer {
 
  private:
   using Offsets = log::OffsetCheckpoint::Offsets;
-  // Which of the two files may still contain the partition.
+  // Which checkpoint files may still contain an offset of the partition's removed or replaced log.
   struct Stale {
     bool in_high_watermarks = true;
     bool in_recovery_points = true;
   };
 
   static void Add(const Replica& replica, Offsets& high_watermarks, Offsets& recovery_points);
-  // A damaged log keeps its stored offsets, so that the next start finds the damage again.
+  // Returns the checkpointed offsets of the damaged logs. A damaged log keeps its stored offsets,
+  // so that the next start finds the damage again.
   Offsets OffsetsOfDamagedLogs(Offset (DataDirectory::*stored)(const PartitionId&) const) const;
   void StoreHighWatermarks();
-  // Requests the maintenance that logs without new records need, too.
+  // Requests periodic maintenance of the log, which is needed even if the log gets no new records.
   void RequestMaintenance(Replica& replica);
   void StoreRecoveryPoints();
   void RecoveryPointsStored(const Offsets& offsets);
@@ -91,9 +93,9 @@ class Checkpointer {
   void Finished();
 
   const std::shared_ptr<DataDirectory> directory_;
-  PartitionStates& partitions_;
-  PendingReplicas& pending_;
-  RunState& run_state_;
+  LocalPartitionRegistry& partitions_;
+  DirtyReplicaQueue& pending_;
+  ShardRunState& run_state_;
   Executor& executor_;
   Executor& background_;
   const int shard_;
@@ -101,7 +103,7 @@ class Checkpointer {
   uint64_t seconds_ = 0;
   // The high watermarks that this process has written last; nullopt if it has written none.
   std::optional<Offsets> stored_high_watermarks_;
-  // The high watermarks of the last write that this process has begun.
+  // The high watermarks in the most recently started checkpoint write, which may be unfinished.
   Offsets written_high_watermarks_;
   bool storing_high_watermarks_ = false;
   bool storing_recovery_points_ = false;

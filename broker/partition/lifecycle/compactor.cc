@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "broker/compaction/compaction_pass.h"
 #include "broker/compaction/compaction_plan.h"
 #include "broker/log/segments/log_damage.h"
@@ -25,10 +24,10 @@ constexpr double kLowSpaceDirtyRatio = 0.1;
 constexpr uint64_t kLowSpaceMinRollBytes = 1 << 20;
 constexpr uint64_t kLowSpaceMaxMergedBytes = 4 << 20;
 
-bool IsLow(const FreeSpace& space) { return !space.CheckForNewReplica().ok(); }
+bool IsLow(const FreeSpaceMonitor& space) { return !space.CheckForNewReplica().ok(); }
 
 // Returns the settings of a topic, changed so that compaction frees space before the disk is full.
-CompactionConfig ConfigFor(const FreeSpace& space, CompactionConfig config) {
+CompactionConfig ConfigFor(const FreeSpaceMonitor& space, CompactionConfig config) {
   if (!IsLow(space)) return config;
   // A full disk gets no new records, so even the ratio 0 causes only one pass.
   config.min_dirty_ratio =
@@ -37,7 +36,7 @@ CompactionConfig ConfigFor(const FreeSpace& space, CompactionConfig config) {
 }
 
 // Returns true if the newest segment must end early, because compaction could free its space.
-bool MustRollForSpace(const FreeSpace& space, const log::PartitionLog& log, WallTime now) {
+bool MustRollForSpace(const FreeSpaceMonitor& space, const log::PartitionLog& log, WallTime now) {
   if (!IsLow(space) || !space.HasRoomForCompaction()) return false;
   uint64_t newest_bytes = log.size_bytes();
   for (const log::ClosedSegment& closed : log.ClosedSegments(log.log_end(), now)) {
@@ -49,17 +48,15 @@ bool MustRollForSpace(const FreeSpace& space, const log::PartitionLog& log, Wall
 }
 
 // Compaction may use the disk's reserve, because it frees space when it finishes a segment.
-absl::Status CheckSpace(FreeSpace& space, uint64_t written_bytes) {
-  // FreeSpace reads the free space too rarely for the last part of the reserve.
+absl::Status CheckSpace(FreeSpaceMonitor& space, uint64_t written_bytes) {
+  // FreeSpaceMonitor reads the free space too rarely for the last part of the reserve.
   if (!space.Check().ok()) space.Refresh();
   if (space.HasRoomForCompaction()) return absl::OkStatus();
-  return MakeError(
-      v1::OUT_OF_RESOURCES,
-      absl::StrCat("the disk has only ", space.free_bytes(),
+  return MakeError(v1::OUT_OF_RESOURCES, "the disk has only ", space.free_bytes(),
                    " bytes free after compaction has written ", written_bytes,
                    " bytes. Compaction needs space for a copy of the records that stay in one "
                    "segment. Free some space, or move the partition with 'conclave topic "
-                   "reassign'. A lower segment.bytes helps only with new segments"));
+                   "reassign'. A lower segment.bytes helps only with new segments");
 }
 
 }  // namespace
@@ -165,12 +162,12 @@ void Compactor::Plan(Job& job, Replica& replica) {
   const log::PartitionLog& log = replica.log();
   const WallTime now = executor_.clock().WallNow();
   // Records that only the journal has durably cannot be compacted before the next check.
-  if (log.synced_offset() < log.newest_segment()) replica.RequestSegmentSync();
+  if (log.synced_offset() < log.newest_segment()) replica.syncs().RequestSegmentSync();
   const Offset committed = replica.high_watermark();
   replication::LeaderReplica* leader = replica.leader();
   const Offset stable = replica.last_stable_offset();
   Offset tombstone_limit = leader != nullptr ? leader->TombstoneLimit() : committed;
-  tombstone_limit = std::min(tombstone_limit, replica.tier().TombstoneLimit());
+  tombstone_limit = std::min(tombstone_limit, replica.metadata().tier.TombstoneLimit());
   // After a restart, a stored open transaction would never meet its removed marker.
   if (!log.transactions().empty())
     tombstone_limit = std::min(tombstone_limit, log.producers_stored_through());
@@ -260,7 +257,7 @@ void Compactor::ReportPass(const Job& job, const Replica& replica) {
 
 void Compactor::CheckForDamage(const PartitionId& id, Offset offset) {
   if (const Replica* replica = partitions_.FindReplica(id)) {
-    BatchSource& source =
+    AsyncBatchReader& source =
         damage_checks_.try_emplace(id, reads_, [this, id, offset] { CheckForDamage(id, offset); })
             .first->second;
     const auto read = source.Read(*replica, {"compaction"}, offset, 1, replica->log().log_end());

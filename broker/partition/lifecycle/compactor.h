@@ -11,14 +11,14 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/log/changes/file_change.h"
-#include "broker/partition/disk/free_space.h"
-#include "broker/partition/disk/run_state.h"
+#include "broker/partition/disk/free_space_monitor.h"
+#include "broker/partition/disk/shard_run_state.h"
 #include "broker/partition/lifecycle/adjustable_timer.h"
-#include "broker/partition/reads/batch_source.h"
+#include "broker/partition/reads/async_batch_reader.h"
 #include "broker/partition/reads/read_scheduler.h"
-#include "broker/partition/replica/partition_states.h"
+#include "broker/partition/replica/file_change_runner.h"
+#include "broker/partition/replica/local_partition_registry.h"
 #include "broker/partition/replica/replica.h"
-#include "broker/partition/replica/replica_changes.h"
 #include "common/base/executor/executor.h"
 #include "common/base/types/time.h"
 #include "common/data/metadata/partition.h"
@@ -33,7 +33,7 @@ namespace conclave::broker {
 // the executors have stopped.
 class Compactor {
  public:
-  // See the settings in BrokerConfig.
+  // The compaction settings. BrokerConfig documents each of them.
   struct Options {
     Duration check_interval = Duration::Seconds(15);
     size_t key_bytes = size_t{128} << 20;
@@ -46,16 +46,16 @@ class Compactor {
     MonotonicTime since;
     MonotonicTime retry_at;
   };
-  // The sums for all logs since the start of the process.
+  // The compaction counters of all logs since the start of the process.
   struct Totals {
     uint64_t passes = 0;
     uint64_t read_bytes = 0;
     uint64_t written_bytes = 0;
   };
 
-  Compactor(const Options& options, PartitionStates& partitions, ReplicaChanges& changes,
-            ReadScheduler& reads, RunState& run_state, FreeSpace& space, Executor& executor,
-            Executor& background)
+  Compactor(const Options& options, LocalPartitionRegistry& partitions, FileChangeRunner& changes,
+            ReadScheduler& reads, ShardRunState& run_state, FreeSpaceMonitor& space,
+            Executor& executor, Executor& background)
       : options_(options),
         partitions_(partitions),
         changes_(changes),
@@ -67,7 +67,7 @@ class Compactor {
 
   // Begins to check the logs regularly. The compactor ends when the broker stops.
   void Start();
-  // A running pass keeps its memory for keys.
+  // Applies new settings. A new `key_bytes` does not affect the compaction pass that is running.
   void SetOptions(const Options& options);
 
   // Returns the partitions whose last compaction has failed. Some may have been removed since.
@@ -75,24 +75,26 @@ class Compactor {
   const Totals& totals() const { return totals_; }
 
  private:
-  // The check and the pass of one replica.
+  // The work for one replica: checking whether compaction is due, and then compacting the log.
   struct Job;
   using JobPtr = std::shared_ptr<Job>;
 
   MonotonicTime Now() const { return executor_.clock().Now(); }
-  // Returns nullptr if the log is not open here, or if its topic is not compacted.
+  // Returns the replica to compact; nullptr if the log is not open here, or if its topic is not
+  // compacted.
   Replica* FindCompacted(const PartitionId& id);
   void QueueLogs();
   void CheckNextLog();
-  // Calls Advance() when no other change of the log is running, runs its change, and then calls
-  // Continue().
+  // Queues the job's next file operation, which Advance() creates when no other file operation of
+  // the log is running. Continue() gets the result.
   void ScheduleAdvance(const JobPtr& job, const Replica& replica);
   absl::StatusOr<std::optional<log::FileChange>> Advance(Job& job, Replica& replica);
-  // Sets the pass of the job if one is due.
+  // Creates a compaction pass in `job` if the replica's log needs compaction.
   void Plan(Job& job, Replica& replica);
   void Continue(const JobPtr& job, Replica* replica, const absl::Status& result);
   void RunStep(const JobPtr& job);
-  // Counts the I/O of the last step, and sets the time of the next one.
+  // Counts the bytes of the last compaction step, and computes when the rate limit allows the next
+  // step.
   void CountStep(Job& job);
   void EndJob(const JobPtr& job, const Replica* replica);
   void ReportPass(const Job& job, const Replica& replica);
@@ -102,21 +104,22 @@ class Compactor {
   void CheckForDamage(const PartitionId& id, Offset offset);
 
   Options options_;
-  PartitionStates& partitions_;
-  ReplicaChanges& changes_;
+  LocalPartitionRegistry& partitions_;
+  FileChangeRunner& changes_;
   ReadScheduler& reads_;
-  RunState& run_state_;
-  FreeSpace& space_;
+  ShardRunState& run_state_;
+  FreeSpaceMonitor& space_;
   Executor& executor_;
   Executor& background_;
   AdjustableTimer pause_{options_.check_interval, executor_, [this] { QueueLogs(); }};
   // The logs that the compactor checks before its next pause.
   std::deque<PartitionId> queue_;
-  // True if a pass has finished since QueueLogs(). More work may be due then without a pause.
+  // True if a log has been compacted since QueueLogs(). The compactor then checks the logs again
+  // without a pause.
   bool has_compacted_ = false;
   MonotonicTime next_step_at_;
   std::map<PartitionId, Failure> failures_;
-  std::map<PartitionId, BatchSource> damage_checks_;
+  std::map<PartitionId, AsyncBatchReader> damage_checks_;
   Totals totals_;
 };
 

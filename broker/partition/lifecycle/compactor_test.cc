@@ -6,7 +6,7 @@
 #include <string>
 
 #include "broker/log/testing/keyed_records.h"
-#include "broker/partition/disk/free_space.h"
+#include "broker/partition/disk/free_space_monitor.h"
 #include "broker/partition/testing/partition_world.h"
 
 namespace conclave::broker {
@@ -22,13 +22,13 @@ class CompactorTest : public testing::Test {
     const auto config = ResolveTopicConfig(
         {{"cleanup.policy", policy}, {"segment.bytes", "1024"}, {"segment.ms", "500"}}, 1);
     world_.AppendCommitted(replica, 0);
-    replica.SetConfig(config);
+    SetTopicConfig(replica, config);
     for (int i = 0; i <= 10; ++i) {
       const Buffer batch = log_testing::KeyedBatch("a=" + std::string(i < 10 ? 930 : 1, 'x'));
-      EXPECT_TRUE(replica.Append(batch, log_testing::HeaderOf(batch)).ok());
+      EXPECT_TRUE(replica.appender().AppendAsLeader(batch, log_testing::HeaderOf(batch)).ok());
     }
     world_.AppendCommitted(replica, 0);
-    replica.SetConfig(config);
+    SetTopicConfig(replica, config);
     return replica;
   }
   void Start(uint64_t bytes_per_second = 0) {
@@ -101,13 +101,13 @@ TEST_F(CompactorTest, FreesAFullDiskAlthoughTheLogHasOnlyOneSegment) {
   for (int i = 0; i < 28; ++i) {
     const Buffer batch =
         log_testing::KeyedBatch(std::to_string(i % 7) + "=" + std::string(100'000, 'x'));
-    ASSERT_TRUE(replica.Append(batch, log_testing::HeaderOf(batch)).ok());
+    ASSERT_TRUE(replica.appender().AppendAsLeader(batch, log_testing::HeaderOf(batch)).ok());
   }
   world_.AppendCommitted(replica, 0);
-  replica.SetConfig(ResolveTopicConfig({{"cleanup.policy", "compact"}}, 1));
+  SetTopicConfig(replica, ResolveTopicConfig({{"cleanup.policy", "compact"}}, 1));
   world_.fs->SetCapacity(1 << 30);
   world_.fs->SetCapacity((1 << 30) - world_.fs->FreeBytes("data").value() + kReserve - 1);
-  FreeSpace space(*world_.fs, "data", kReserve);
+  FreeSpaceMonitor space(*world_.fs, "data", kReserve);
   space.Refresh();
   ASSERT_FALSE(space.Check().ok());
   Compactor compactor({Duration::Seconds(1), 1024, 1'000'000}, world_.partitions, world_.changes,

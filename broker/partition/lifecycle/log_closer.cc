@@ -15,7 +15,8 @@ namespace {
 using Logs = std::vector<log::PartitionLog*>;
 using Files = std::vector<std::shared_ptr<File>>;
 
-// The number of logs that a worker closes together. Each needs two file descriptors for a moment.
+// The number of logs that an I/O thread closes together. Each needs two file descriptors for a
+// moment.
 constexpr size_t kGroupSize = 8;
 
 // Calls `step` for each log. Removes the logs for which it fails from `logs`, and returns the first
@@ -88,7 +89,7 @@ void LogCloser::RunForAll(const ClosingPtr& closing, Step step, Next next) {
   FutureGroup<std::pair<Logs, absl::Status>> groups;
   for (size_t at = 0; at < all.size(); at += kGroupSize) {
     Logs group(all.begin() + at, all.begin() + std::min(at + kGroupSize, all.size()));
-    workers_.RunTask(
+    io_threads_.RunTask(
         [executor = &executor_, group = std::move(group), step, done = groups.Add()]() mutable {
           const absl::Status result = step(group);
           executor->Post(std::bind_front(std::move(done), std::pair(std::move(group), result)));
@@ -104,7 +105,7 @@ void LogCloser::RunForAll(const ClosingPtr& closing, Step step, Next next) {
 }
 
 void LogCloser::SyncAll(const ClosingPtr& closing, Next next) {
-  workers_.RunTask([executor = &executor_, directory = directory_, closing, next]() mutable {
+  io_threads_.RunTask([executor = &executor_, directory = directory_, closing, next]() mutable {
     absl::Status result = directory->SyncAll();
     executor->Post(
         [closing = std::move(closing), next = std::move(next), result = std::move(result)] {

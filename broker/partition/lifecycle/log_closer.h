@@ -11,14 +11,14 @@
 #include "broker/partition/disk/data_directory.h"
 #include "broker/partition/disk/sync_runner.h"
 #include "broker/partition/lifecycle/checkpointer.h"
-#include "broker/partition/replica/partition_states.h"
+#include "broker/partition/replica/local_partition_registry.h"
 #include "common/base/executor/executor.h"
 #include "common/base/types/ids.h"
 
 namespace conclave::broker {
 
-// Closes all open logs for a clean stop. Workers close them in parallel, because each one waits for
-// the disk. Then this writes the checkpoints.
+// Closes all open logs for a clean stop. I/O threads close them in parallel, because each one waits
+// for the disk. Then this writes the checkpoints.
 //
 // If many logs have changed, they share two syncs of the whole disk. Otherwise each log syncs its
 // own files, because a sync of the disk also waits for the data of other programs.
@@ -26,15 +26,15 @@ namespace conclave::broker {
 // Not thread-safe; use it on `executor`. All references must outlive this object.
 class LogCloser {
  public:
-  // The smallest number of changed logs that share syncs.
+  // If at least this many logs have changed, Close() syncs the whole disk instead of each log.
   static constexpr size_t kMinSharedSyncs = 100;
 
-  LogCloser(std::shared_ptr<DataDirectory> directory, PartitionStates& partitions,
-            Checkpointer& checkpointer, SyncRunner& workers, Executor& executor)
+  LogCloser(std::shared_ptr<DataDirectory> directory, LocalPartitionRegistry& partitions,
+            Checkpointer& checkpointer, SyncRunner& io_threads, Executor& executor)
       : directory_(std::move(directory)),
         partitions_(partitions),
         checkpointer_(checkpointer),
-        workers_(workers),
+        io_threads_(io_threads),
         executor_(executor) {}
 
   using Done = std::function<void(const absl::Status&)>;
@@ -47,7 +47,7 @@ class LogCloser {
   void Close(Done done);
 
  private:
-  // One call of Close().
+  // The state of a running Close().
   struct Closing {
     Done done;
     std::vector<std::unique_ptr<Replica>> replicas;
@@ -58,23 +58,23 @@ class LogCloser {
   };
   using ClosingPtr = std::shared_ptr<Closing>;
   using Next = std::function<void()>;
-  // Does a part of the work for some logs, on a worker. Removes the logs that had an error from
-  // `logs`, and returns the first error.
+  // Runs one phase of closing for the given logs, on an I/O thread. Removes the logs that had an
+  // error from `logs`, and returns the first error.
   using Step = absl::Status (*)(std::vector<log::PartitionLog*>& logs);
 
   bool ShouldShareSyncs(const Closing& closing) const;
   // Runs `step` for all logs, and then `next` on the executor.
   void RunForAll(const ClosingPtr& closing, Step step, Next next);
-  // Syncs the disk on a worker, and then calls `next` on the executor. After an error, nothing may
-  // be assumed to be durable, so this ends Close() instead.
+  // Syncs the disk on an I/O thread, and then calls `next` on the executor. After an error, nothing
+  // may be assumed to be durable, so this ends Close() instead.
   void SyncAll(const ClosingPtr& closing, Next next);
   void Finish(const Closing& closing);
   absl::Status WriteFiles(const Closing& closing);
 
   const std::shared_ptr<DataDirectory> directory_;
-  PartitionStates& partitions_;
+  LocalPartitionRegistry& partitions_;
   Checkpointer& checkpointer_;
-  SyncRunner& workers_;
+  SyncRunner& io_threads_;
   Executor& executor_;
 };
 

@@ -50,7 +50,8 @@ struct StoppingBroker {
   PartitionWorld world;
   Checkpointer checkpointer{world.directory, world.partitions, world.pending,
                             world.run_state, world.executor,   world.background};
-  LogCloser closer{world.directory, world.partitions, checkpointer, world.workers, world.executor};
+  LogCloser closer{world.directory, world.partitions, checkpointer, world.io_threads,
+                   world.executor};
 };
 
 // Opens a log as the next process does, and returns its end.

@@ -111,8 +111,8 @@ void LogCreator::CreateNextGroup() {
   if (!run_state_.IsRunning()) requested_.clear();
   std::vector<log::PartitionIdentity> identities = TakeNextGroup();
   if (identities.empty()) return;
-  workers_.RunTask([this, directory = directory_, fs = &fs_, executor = &executor_, open = open_,
-                    naming = events_.naming(), identities = std::move(identities)]() mutable {
+  io_threads_.RunTask([this, directory = directory_, fs = &fs_, executor = &executor_, open = open_,
+                       naming = events_.naming(), identities = std::move(identities)]() mutable {
     OpenedLogs logs = CreateLogs(*directory, *fs, identities, naming, open);
     executor->Post([this, identities = std::move(identities), logs = std::move(logs)]() mutable {
       for (size_t i = 0; i < identities.size(); ++i) {

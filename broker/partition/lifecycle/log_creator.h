@@ -11,10 +11,10 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "broker/log/checkpoints/partition_file.h"
 #include "broker/log/partition_log.h"
-#include "broker/log/small_files/partition_file.h"
 #include "broker/partition/disk/data_directory.h"
-#include "broker/partition/disk/run_state.h"
+#include "broker/partition/disk/shard_run_state.h"
 #include "broker/partition/disk/sync_runner.h"
 #include "common/base/executor/executor.h"
 #include "common/base/fs/file_system.h"
@@ -23,9 +23,9 @@
 namespace conclave::broker {
 
 // Creates the logs of new partitions. Thousands may be needed at once, and each one waits for the
-// disk. Therefore a worker creates many logs together, so that they share syncs, while the other
-// partitions stay in use. Only one worker creates logs at a time. So if a topic is purged and
-// created again, its old log is moved away before the new one is created.
+// disk. Therefore an I/O thread creates many logs together, so that they share syncs, while the
+// other partitions stay in use. Only one I/O thread creates logs at a time. So if a topic is purged
+// and created again, its old log is moved away before the new one is created.
 //
 // Not thread-safe; use it on `executor`. All references must outlive this object. Destroy it after
 // the executors have stopped.
@@ -35,7 +35,7 @@ class LogCreator {
   struct Events {
     // Returns the identity of a requested partition; nullopt if it is not needed any more.
     std::function<std::optional<log::PartitionIdentity>(const PartitionId&)> identity_of;
-    // Returns true if the partition must wait until Resume() is called.
+    // Returns true if the creation of the partition's log must wait until Resume() is called.
     std::function<bool(const PartitionId&)> must_wait;
     // Returns the rules for the names of new logs. It is called just before a group of logs is
     // created.
@@ -48,24 +48,24 @@ class LogCreator {
 
   // `open` are the options for new logs.
   LogCreator(std::shared_ptr<DataDirectory> directory, FileSystem& fs,
-             log::PartitionLog::OpenOptions open, const RunState& run_state, SyncRunner& workers,
-             Executor& executor, Events events)
+             log::PartitionLog::OpenOptions open, const ShardRunState& run_state,
+             SyncRunner& io_threads, Executor& executor, Events events)
       : directory_(std::move(directory)),
         fs_(fs),
         open_(std::move(open)),
         run_state_(run_state),
-        workers_(workers),
+        io_threads_(io_threads),
         executor_(executor),
         events_(std::move(events)) {}
 
   // Requests a log for this partition. Does nothing if the log is being created already.
   void Request(const PartitionId& id);
-  // Checks again which partitions must wait, and creates the logs of the others.
+  // Calls `must_wait` again, and creates the logs of the partitions that no longer have to wait.
   void Resume();
 
-  // True while a worker creates logs.
+  // True while an I/O thread creates logs.
   bool IsCreating() const { return !creating_.empty(); }
-  // True if partitions wait for Resume().
+  // Returns true if the creation of some logs is postponed until Resume().
   bool IsWaiting() const;
 
  private:
@@ -76,12 +76,12 @@ class LogCreator {
   const std::shared_ptr<DataDirectory> directory_;
   FileSystem& fs_;
   const log::PartitionLog::OpenOptions open_;
-  const RunState& run_state_;
-  SyncRunner& workers_;
+  const ShardRunState& run_state_;
+  SyncRunner& io_threads_;
   Executor& executor_;
   const Events events_;
   std::set<PartitionId> requested_;
-  // The partitions whose logs a worker is creating now.
+  // The partitions whose logs an I/O thread is creating now.
   std::set<PartitionId> creating_;
   bool is_scheduled_ = false;
 };

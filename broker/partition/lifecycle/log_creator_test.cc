@@ -40,7 +40,7 @@ class LogCreatorTest : public testing::Test {
       *world_.fs,
       world_.opener.OptionsFor(PartitionWorld::Id(0), ReplicaOpener::Origin::kCreated),
       world_.run_state,
-      world_.workers,
+      world_.io_threads,
       world_.executor,
       Events()};
 };

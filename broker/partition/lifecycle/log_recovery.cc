@@ -26,7 +26,7 @@ void LogRetry(const std::string& path, const absl::Status& why) {
 // Opens a log, which may take minutes.
 ReplicaOpener::OpenedLog OpenLog(FileSystem& fs, const std::string& directory,
                                  log::PartitionLog::OpenOptions options) {
-  const journal::JournaledRecords::Log* journaled = options.journaled;
+  const journal::RecoveredJournal::Log* journaled = options.journaled;
   auto log = log::PartitionLog::Open(fs, directory, std::move(options));
   if (log.ok() || journaled == nullptr) return log;
   if (ErrorCodeOf(log.status()) == v1::OUT_OF_RESOURCES) return log;
@@ -38,13 +38,13 @@ ReplicaOpener::OpenedLog OpenLog(FileSystem& fs, const std::string& directory,
 }  // namespace
 
 LogRecovery::LogRecovery(const DataDirectory& directory, FileSystem& fs, ReplicaOpener& opener,
-                         RunState& run_state, SyncRunner& workers, Executor& executor, Skip skip,
-                         const ShardScope& shard)
+                         ShardRunState& run_state, SyncRunner& io_threads, Executor& executor,
+                         Skip skip, const ShardScope& shard)
     : directory_(directory),
       fs_(fs),
       opener_(opener),
       run_state_(run_state),
-      workers_(workers),
+      io_threads_(io_threads),
       executor_(executor),
       skip_(std::move(skip)),
       shard_(shard) {
@@ -66,8 +66,8 @@ void LogRecovery::Start(std::function<void()> on_finished, OnJournalRead on_jour
 
 void LogRecovery::ReadJournal() {
   // After a clean stop, the logs have all records.
-  if (directory_.clean_stop()) return OpenAll(std::make_shared<const journal::JournaledRecords>());
-  workers_.RunTask([this, directory = &directory_, executor = &executor_] {
+  if (directory_.clean_stop()) return OpenAll(std::make_shared<const journal::RecoveredJournal>());
+  io_threads_.RunTask([this, directory = &directory_, executor = &executor_] {
     auto journaled = directory->ReadOldJournal();
     executor->Post(
         [this, journaled = std::move(journaled)]() mutable { OpenAll(std::move(journaled)); });
@@ -75,7 +75,7 @@ void LogRecovery::ReadJournal() {
 }
 
 void LogRecovery::OpenAll(
-    absl::StatusOr<std::shared_ptr<const journal::JournaledRecords>> journaled) {
+    absl::StatusOr<std::shared_ptr<const journal::RecoveredJournal>> journaled) {
   if (!run_state_.IsRunning()) return;
   absl::Status status = journaled.status();
   if (status.ok()) {
@@ -131,8 +131,8 @@ void LogRecovery::Open(size_t number) {
     progress->scans[number].bytes_done = scan.bytes_done;
   };
   open.journaled = journaled_->Find({found.identity.topic_id, found.identity.partition});
-  workers_.RunTask([this, number, open = std::move(open), fs = &fs_, executor = &executor_,
-                    directory = found.directory, journaled = journaled_]() mutable {
+  io_threads_.RunTask([this, number, open = std::move(open), fs = &fs_, executor = &executor_,
+                       directory = found.directory, journaled = journaled_]() mutable {
     auto log = OpenLog(*fs, directory, std::move(open));
     executor->Post(
         [this, number, log = std::move(log)]() mutable { Opened(number, std::move(log)); });

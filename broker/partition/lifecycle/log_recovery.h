@@ -14,9 +14,9 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "broker/journal/journaled_records.h"
+#include "broker/journal/recovered_journal.h"
 #include "broker/partition/disk/data_directory.h"
-#include "broker/partition/disk/run_state.h"
+#include "broker/partition/disk/shard_run_state.h"
 #include "broker/partition/disk/sync_runner.h"
 #include "broker/partition/lifecycle/replica_opener.h"
 #include "common/base/executor/executor.h"
@@ -25,9 +25,9 @@
 
 namespace conclave::broker {
 
-// Opens all logs of a shard that the data directory had when the broker started. Workers open them
-// in parallel. After an unclean stop, they check the records, which can take minutes, and append
-// the records that only the journal has.
+// Opens all logs of a shard that the data directory had when the broker started. I/O threads open
+// them in parallel. After an unclean stop, they check the records, which can take minutes, and
+// append the records that only the journal has.
 //
 // Not thread-safe; use it on `executor`. All references must outlive this object. Destroy it after
 // the executors have stopped.
@@ -38,12 +38,13 @@ class LogRecovery {
   using Skip = std::function<bool(const DataDirectory::Found&)>;
 
   LogRecovery(const DataDirectory& directory, FileSystem& fs, ReplicaOpener& opener,
-              RunState& run_state, SyncRunner& workers, Executor& executor, Skip skip,
+              ShardRunState& run_state, SyncRunner& io_threads, Executor& executor, Skip skip,
               const ShardScope& shard = {});
 
-  // `on_finished` is called once, when every log is open, known to be damaged, or skipped. Before
-  // that, `on_journal_read` is called once. Its argument is empty, or describes damage of the
-  // journal because of which any log may lack its newest records.
+  // Start() begins to open the logs. `on_finished` is called once, when every log is open, known to
+  // be damaged, or skipped. Before that, `on_journal_read` is called once. Its argument describes
+  // damage of the journal, and is empty if there is no damage. After such damage, any log may lack
+  // its newest records.
   using OnJournalRead = std::function<void(const std::string&)>;
   void Start(std::function<void()> on_finished, OnJournalRead on_journal_read = {});
   bool has_finished() const { return has_finished_; }
@@ -52,7 +53,7 @@ class LogRecovery {
   void LogProgress();
 
  private:
-  // The progress of the scans. The workers update it.
+  // The progress of the scans. The I/O threads update it.
   struct Progress {
     struct Scan {
       std::atomic<uint64_t> bytes_done{0};
@@ -64,7 +65,7 @@ class LogRecovery {
 
   // Reads the journal of the previous process, and then opens the logs.
   void ReadJournal();
-  void OpenAll(absl::StatusOr<std::shared_ptr<const journal::JournaledRecords>> journaled);
+  void OpenAll(absl::StatusOr<std::shared_ptr<const journal::RecoveredJournal>> journaled);
   absl::Status KeepMovedRecords() const;
   void ReportJournal() const;
   void Open(size_t number);
@@ -81,8 +82,8 @@ class LogRecovery {
   const DataDirectory& directory_;
   FileSystem& fs_;
   ReplicaOpener& opener_;
-  RunState& run_state_;
-  SyncRunner& workers_;
+  ShardRunState& run_state_;
+  SyncRunner& io_threads_;
   Executor& executor_;
   const Skip skip_;
   const ShardScope shard_;
@@ -90,10 +91,11 @@ class LogRecovery {
   std::function<void()> on_finished_;
   OnJournalRead on_journal_read_;
   std::shared_ptr<Progress> progress_;
-  std::shared_ptr<const journal::JournaledRecords> journaled_;
+  std::shared_ptr<const journal::RecoveredJournal> journaled_;
   MonotonicTime start_;
   MonotonicTime last_logged_;
-  // The attempts to open a log that have failed with an I/O error, by the number of the log.
+  // Maps a log's index in `found_` to the number of attempts to open it that failed with an I/O
+  // error.
   std::map<size_t, int> failed_attempts_;
   size_t finished_logs_ = 0;
   bool has_finished_ = false;

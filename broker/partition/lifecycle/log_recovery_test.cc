@@ -38,7 +38,7 @@ class LogRecoveryTest : public testing::Test {
                         *world_.fs,
                         world_.opener,
                         world_.run_state,
-                        world_.workers,
+                        world_.io_threads,
                         world_.executor,
                         [this](const DataDirectory::Found&) { return skip_; }};
 };
@@ -62,14 +62,14 @@ TEST_F(LogRecoveryTest, OpensEveryLog) {
 TEST_F(LogRecoveryTest, ATruncationBelowTheStoredHighWatermarkIsNoDamage) {
   PartitionWorld earlier(CrashedDisk());
   LogRecovery first(*earlier.directory, *earlier.fs, earlier.opener, earlier.run_state,
-                    earlier.workers, earlier.executor,
+                    earlier.io_threads, earlier.executor,
                     [](const DataDirectory::Found&) { return false; });
   first.Start([] {});
   earlier.RunFor(Duration::Seconds(1));
   ASSERT_TRUE(
       TruncateNow(earlier.partitions.FindReplica(PartitionWorld::Id(0))->log(), Offset(1)).ok());
   PartitionWorld next(earlier.TakeDiskAfterCrash());
-  LogRecovery second(*next.directory, *next.fs, next.opener, next.run_state, next.workers,
+  LogRecovery second(*next.directory, *next.fs, next.opener, next.run_state, next.io_threads,
                      next.executor, [](const DataDirectory::Found&) { return false; });
   second.Start([] {});
   next.RunFor(Duration::Seconds(1));
@@ -124,8 +124,9 @@ TEST(LogRecoverySyncTest, AFailedSyncIsNoDamage) {
         world.fs->Open("data/t-0/00000000000000000000.log", FileSystem::OpenMode::kExisting);
     ASSERT_TRUE(file.ok() && (*file)->Append(Buffer(std::string(7, '\0'))).ok());
     world.fs->FailSync(nth);
-    LogRecovery recovery(*world.directory, *world.fs, world.opener, world.run_state, world.workers,
-                         world.executor, [](const DataDirectory::Found&) { return false; });
+    LogRecovery recovery(*world.directory, *world.fs, world.opener, world.run_state,
+                         world.io_threads, world.executor,
+                         [](const DataDirectory::Found&) { return false; });
     recovery.Start([] {});
     world.RunFor(Duration::Seconds(3));
     const Replica* replica = world.partitions.FindReplica(PartitionWorld::Id(0));

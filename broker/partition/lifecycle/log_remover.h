@@ -13,7 +13,7 @@
 #include "broker/log/changes/file_change.h"
 #include "broker/partition/disk/data_directory.h"
 #include "broker/partition/disk/file_work_queue.h"
-#include "broker/partition/disk/run_state.h"
+#include "broker/partition/disk/shard_run_state.h"
 #include "common/base/executor/executor.h"
 #include "common/base/types/time.h"
 #include "common/data/metadata/shard_scope.h"
@@ -29,8 +29,9 @@ class LogRemover {
  public:
   // Logs of purged topics and moved partitions stay on disk for `deletion_delay`, so that an
   // operator can save them. `background` runs tasks that block on disk I/O for a long time.
-  LogRemover(std::shared_ptr<DataDirectory> directory, Duration deletion_delay, RunState& run_state,
-             FileWorkQueue& queue, Executor& executor, Executor& background)
+  LogRemover(std::shared_ptr<DataDirectory> directory, Duration deletion_delay,
+             ShardRunState& run_state, FileWorkQueue& queue, Executor& executor,
+             Executor& background)
       : directory_(std::move(directory)),
         deletion_delay_(deletion_delay),
         run_state_(run_state),
@@ -38,32 +39,39 @@ class LogRemover {
         executor_(executor),
         background_(background) {}
 
-  // The new delay also applies to the logs that wait already.
+  // Sets how long removed logs stay on disk. The new delay also applies to the logs that are
+  // already waiting for their deletion.
   void SetDeletionDelay(Duration delay) { deletion_delay_ = delay; }
 
-  // Finds the logs of the shard that earlier processes have moved away. Call this once, at start.
+  // Finds the logs of the shard that the broker moved to quarantine folders before its restart.
+  // Call this once, at start.
   absl::Status FindQuarantinedLogs(const ShardScope& shard = {});
 
-  // Moves the log of a partition away, after its running job in the queue. `prepare` may be
-  // nullptr; see PartitionLog::PrepareRemoval().
+  // Moves the log of a partition to a quarantine folder, after the partition's running file
+  // operation. `prepare` runs before the move, and may be nullptr; see
+  // PartitionLog::PrepareRemoval().
   //   kDeleted, kNotCreated: it is deleted after the delay, or at once if `delete_now` is true.
   //   kDamaged: it is deleted by DeleteReplacedLogs().
   //   kStray: it is never deleted.
   void MoveAway(const PartitionId& id, const std::string& directory,
                 DataDirectory::Quarantine folder, bool delete_now = false,
                 log::FileChange::Work prepare = nullptr);
-  // Returns true while a move is not durable. A crash may then leave the log in its place. So the
-  // checkpoints and the journal must keep what they know about it, and no new log may be created.
+  // Returns true while the move of a log to a quarantine folder is not durable. A crash could undo
+  // the move. So the checkpoints and the journal must keep their entries for that log, and no new
+  // log may be created.
   bool IsMoving() const { return moving_ > 0; }
   // `callback` is called when IsMoving() has become false.
   void SetOnMoved(std::function<void()> callback) { on_moved_ = std::move(callback); }
 
-  // What happens to a log in deleted/. kKeep moves it to stray/.
+  // The decision about a log in the folder deleted/. kKeep moves the log to stray/, where it is
+  // never deleted.
   enum class Fate { kWait, kDelete, kKeep };
   using Judge = std::function<Fate(const PartitionId&, bool is_due)>;
-  // Without a judge, each log is deleted when its delay has passed.
+  // `judge` decides whether a log in deleted/ is deleted, waits or is kept. By default, each log is
+  // deleted when its delay has passed.
   void SetJudge(Judge judge) { judge_ = std::move(judge); }
-  // Asks the judge about each waiting log. Call this about once a second.
+  // Deletes or keeps each log in deleted/, as the callback of SetJudge() decides. Call this about
+  // once a second.
   void ReviewDeletedLogs();
 
   // Deletes a damaged log if `is_replaced` returns true: this broker has a complete new copy of it,
@@ -77,7 +85,8 @@ class LogRemover {
 
   void Moved(const PartitionId& id, const std::string& from, const std::string& to, Folder folder,
              bool delete_now);
-  // After the last move, syncs the folder of deleted logs once for all of them.
+  // Ends one move of a log into quarantine. When no move is left, syncs the folder deleted/ once
+  // for all moved logs.
   void FinishMove();
   void AddDeleted(const PartitionId& id, const std::string& name);
   void Review(const std::string& name);
@@ -88,13 +97,14 @@ class LogRemover {
 
   const std::shared_ptr<DataDirectory> directory_;
   Duration deletion_delay_;
-  RunState& run_state_;
+  ShardRunState& run_state_;
   FileWorkQueue& queue_;
   Executor& executor_;
   Executor& background_;
   // The directory names of the damaged logs in quarantine, by partition.
   std::multimap<PartitionId, std::string> damaged_;
-  // The logs in deleted/ by their names, with the beginnings of their delays.
+  // Maps the name of each log in deleted/ to its partition and the start time of its deletion
+  // delay.
   std::map<std::string, std::pair<PartitionId, MonotonicTime>> deleted_;
   Judge judge_ = [](const PartitionId&, bool is_due) {
     return is_due ? Fate::kDelete : Fate::kWait;

@@ -20,7 +20,7 @@ void PartitionRemover::Remove(const PartitionId& id, Folder folder) {
     directory = replica->log().directory();
     // If a reassignment was still copying this replica, nobody needs the incomplete copy, and its
     // disk space may be needed at once.
-    delete_now = replica->is_being_added();
+    delete_now = replica->metadata().is_being_added;
   } else if (const DamagedLog* damaged = partitions_.FindDamagedLog(id)) {
     directory = damaged->directory;
   } else {

@@ -8,7 +8,7 @@
 #include "broker/partition/disk/data_directory.h"
 #include "broker/partition/lifecycle/checkpointer.h"
 #include "broker/partition/lifecycle/log_remover.h"
-#include "broker/partition/replica/partition_states.h"
+#include "broker/partition/replica/local_partition_registry.h"
 #include "common/base/types/ids.h"
 #include "common/data/metadata/image.h"
 #include "common/data/metadata/shard_scope.h"
@@ -20,8 +20,8 @@ namespace conclave::broker {
 class PartitionRemover {
  public:
   // `stop_following` must end the replication from the partition's leader.
-  PartitionRemover(const ShardScope& shard, const MetadataImage& image, PartitionStates& partitions,
-                   Checkpointer& checkpointer, LogRemover& logs,
+  PartitionRemover(const ShardScope& shard, const MetadataImage& image,
+                   LocalPartitionRegistry& partitions, Checkpointer& checkpointer, LogRemover& logs,
                    std::function<void(const PartitionId&)> stop_following)
       : shard_(shard),
         image_(image),
@@ -30,18 +30,21 @@ class PartitionRemover {
         logs_(logs),
         stop_following_(std::move(stop_following)) {}
 
-  // Records that the directory may have been offline or lost. An operator may have given up its
-  // records in that time, so the remover keeps the unassigned logs that it finds at the start.
+  // Marks the data directory as possibly offline or lost before this start. Its partitions may have
+  // been reassigned with data loss meanwhile, so unassigned logs found at the start are not
+  // deleted.
   void SetWasAway() { was_away_ = true; }
-  // While the disk needs room, the logs of purged topics are deleted without a delay.
+  // Sets whether the disk is short of space. While it is, the logs of purged topics are deleted
+  // without a delay.
   void SetNeedsRoom(bool needs_room) { needs_room_ = needs_room; }
-  // See SharedDirectory::second_logs.
+  // Sets the partitions that also had a log in another data directory at startup, each with the id
+  // of that directory.
   void SetSecondLogs(std::set<std::pair<PartitionId, DirectoryId>> logs) {
     second_logs_ = std::move(logs);
   }
 
-  // Ends the role of the partition and moves its log, open or damaged, to `folder`. Does nothing if
-  // the partition has no log here.
+  // Stops leading or following the partition, and moves its log, open or damaged, to `folder`. Does
+  // nothing if the partition has no log here.
   void Remove(const PartitionId& id, DataDirectory::Quarantine folder);
 
   // Removes a partition that the metadata does not assign to this shard.
@@ -53,7 +56,8 @@ class PartitionRemover {
   DataDirectory::Quarantine FolderForUnassigned(const PartitionId& id) const;
   // Returns where to move an unassigned log that the broker has found at its start.
   DataDirectory::Quarantine FolderAtStart(const PartitionId& id) const;
-  // Decides about a log in deleted/. `is_due` is true if its delay has passed.
+  // Decides whether a log in deleted/ is deleted now, waits longer, or is kept. `is_due` is true if
+  // its delay has passed.
   LogRemover::Fate FateOfDeleted(const PartitionId& id, bool is_due) const;
 
  private:
@@ -62,7 +66,7 @@ class PartitionRemover {
 
   const ShardScope shard_;
   const MetadataImage& image_;
-  PartitionStates& partitions_;
+  LocalPartitionRegistry& partitions_;
   Checkpointer& checkpointer_;
   LogRemover& logs_;
   const std::function<void(const PartitionId&)> stop_following_;

@@ -68,8 +68,8 @@ ProducerExpiry::Ages& ProducerExpiry::AgesOf(const Replica& replica) {
   // A new log, or one that has lost committed records, uses old offsets for new batches.
   if (found == ages_.end() || found->second.incarnation != replica.incarnation() ||
       found->second.high_watermark > replica.high_watermark()) {
-    const Ages fresh{replica.incarnation(), Offset(), AgedOffset(options_.expiration),
-                     AgedOffset(kLeastTransactionalAge)};
+    const Ages fresh{replica.incarnation(), Offset(), OffsetAgeTracker(options_.expiration),
+                     OffsetAgeTracker(kLeastTransactionalAge)};
     found = ages_.insert_or_assign(replica.id(), fresh).first;
   }
   found->second.expired.SetAge(options_.expiration);

@@ -7,8 +7,8 @@
 namespace conclave::broker {
 namespace {
 
-TEST(AgedOffsetTest, ReturnsTheHighWatermarkOfThePast) {
-  AgedOffset aged(Duration::Seconds(160));
+TEST(OffsetAgeTrackerTest, ReturnsTheHighWatermarkOfThePast) {
+  OffsetAgeTracker aged(Duration::Seconds(160));
   for (int second = 0; second < 400; ++second) {
     aged.Update(Offset(second), MonotonicTime() + Duration::Seconds(second));
     EXPECT_EQ(aged.offset(), Offset(std::max(second - 160, 0) / 10 * 10));
@@ -53,7 +53,7 @@ TEST_F(ProducerExpiryTest, OnlyAnIdleProducerExpires) {
 TEST_F(ProducerExpiryTest, AProducerWithAnUncommittedBatchStays) {
   AddProducers(replica_, 1, 1);
   const Buffer batch = log_testing::MakeBatch({.producer_id = 2});
-  ASSERT_TRUE(replica_.Append(batch, log_testing::HeaderOf(batch)).ok());
+  ASSERT_TRUE(replica_.appender().AppendAsLeader(batch, log_testing::HeaderOf(batch)).ok());
   Pass(300);
   EXPECT_TRUE(Knows(replica_, 2));
 }

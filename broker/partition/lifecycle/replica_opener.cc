@@ -10,6 +10,34 @@
 
 namespace conclave::broker {
 
+ReplicaOpener::ReplicaOpener(const Options& options, std::shared_ptr<DataDirectory> directory,
+                             FileSystem& fs, LocalPartitionRegistry& partitions,
+                             DirtyReplicaQueue& pending, const Clock& clock)
+    : directory_(std::move(directory)),
+      partitions_(partitions),
+      pending_(pending),
+      space_(fs, directory_->path(), options.free_bytes_min, options.shards),
+      set_aside_(fs, directory_->set_aside_path()),
+      tail_budget_(options.tail_memory),
+      context_{options.self, options.replica_lag_time_max, clock, space_, write_failures_,
+               set_aside_} {
+  context_.on_damage = [this](const PartitionId& id) {
+    partitions_.DamageFound(id);
+    if (on_damage_) on_damage_(id);
+  };
+  context_.on_maintenance = [this](const PartitionId& id) {
+    pending_.Add(*partitions_.FindReplica(id));
+  };
+}
+
+void ReplicaOpener::SetLagTimeMax(Duration time) {
+  if (std::exchange(context_.replica_lag_time_max, time) == time) return;
+  partitions_.ForEachReplica([&](Replica& replica) {
+    if (replica.leader() != nullptr)
+      ReplicaHandle(pending_, &replica)->leader()->SetLagTimeMax(time, context_.clock.Now());
+  });
+}
+
 log::PartitionLog::OpenOptions ReplicaOpener::OptionsFor(const PartitionId& id, Origin origin) {
   log::PartitionLog::OpenOptions open;
   open.tail_budget = &tail_budget_;
@@ -68,29 +96,11 @@ absl::Status ReplicaOpener::Add(const std::string& directory,
     partitions_.SetDamaged({identity, directory, what, std::nullopt});
     return absl::OkStatus();
   }
-  AddReplica(identity, *std::move(log), high_watermark);
+  Replica& replica = partitions_.SetReplica(std::make_unique<Replica>(
+      identity, *std::move(log), high_watermark, ++last_incarnation_, context_));
+  replica.traffic().topic = traffic_.Of(identity.topic);
+  pending_.Add(replica);
   return absl::OkStatus();
-}
-
-void ReplicaOpener::AddReplica(const log::PartitionIdentity& identity,
-                               std::unique_ptr<log::PartitionLog> log, Offset high_watermark) {
-  Replica::Options options;
-  options.self = options_.self;
-  options.replica_lag_time_max = options_.replica_lag_time_max;
-  options.incarnation = ++last_incarnation_;
-  options.space = &space_;
-  options.write_failures = &write_failures_;
-  options.set_aside = &set_aside_;
-  options.traffic = traffic_.Of(identity.topic);
-  options.on_damage = [this](const Replica& replica) {
-    partitions_.DamageFound(replica.id());
-    if (on_damage_) on_damage_(replica.id());
-  };
-  options.on_maintenance = [this](const PartitionId& id) {
-    pending_.Add(*partitions_.FindReplica(id));
-  };
-  pending_.Add(partitions_.SetReplica(std::make_unique<Replica>(
-      identity, std::move(log), high_watermark, std::move(options), clock_)));
 }
 
 }  // namespace conclave::broker

@@ -10,18 +10,23 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "broker/log/checkpoints/partition_file.h"
+#include "broker/log/log_tail_cache.h"
 #include "broker/log/partition_log.h"
-#include "broker/log/small_files/partition_file.h"
 #include "broker/partition/disk/data_directory.h"
-#include "broker/partition/disk/free_space.h"
-#include "broker/partition/disk/set_aside_store.h"
-#include "broker/partition/disk/write_failures.h"
-#include "broker/partition/replica/partition_states.h"
-#include "broker/partition/replica/pending_replicas.h"
+#include "broker/partition/disk/free_space_monitor.h"
+#include "broker/partition/disk/truncated_record_store.h"
+#include "broker/partition/disk/write_failure_tracker.h"
+#include "broker/partition/replica/dirty_replica_queue.h"
+#include "broker/partition/replica/local_partition_registry.h"
+#include "broker/partition/replica/replica_context.h"
+#include "broker/partition/replica/topic_traffic.h"
 #include "common/base/budget/memory_share.h"
 #include "common/base/clock/clock.h"
 #include "common/base/fs/file_system.h"
 #include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::broker {
 
@@ -49,21 +54,11 @@ class ReplicaOpener {
   };
   using OpenedLog = absl::StatusOr<std::unique_ptr<log::PartitionLog>>;
 
-  ReplicaOpener(Options options, std::shared_ptr<DataDirectory> directory, FileSystem& fs,
-                PartitionStates& partitions, PendingReplicas& pending, const Clock& clock)
-      : options_(options),
-        directory_(std::move(directory)),
-        partitions_(partitions),
-        pending_(pending),
-        clock_(clock),
-        space_(fs, directory_->path(), options.free_bytes_min, options.shards),
-        set_aside_(fs, directory_->set_aside_path()),
-        tail_budget_(options.tail_memory) {}
+  ReplicaOpener(const Options& options, std::shared_ptr<DataDirectory> directory, FileSystem& fs,
+                LocalPartitionRegistry& partitions, DirtyReplicaQueue& pending, const Clock& clock);
 
-  // Applies to the replicas that are opened later. Returns true if the time has changed.
-  bool SetLagTimeMax(Duration time) {
-    return std::exchange(options_.replica_lag_time_max, time) != time;
-  }
+  // Applies `replica.lag.time.max.ms` to all current and future leaders.
+  void SetLagTimeMax(Duration time);
 
   // `callback` is called when a read finds the first damaged records of an open log.
   void SetOnDamage(std::function<void(const PartitionId&)> callback) {
@@ -71,38 +66,34 @@ class ReplicaOpener {
   }
 
   // Returns the options for PartitionLog::Open(). Opening a log can take minutes, so call
-  // PartitionLog::Open() on a worker. Then call Add() on the shard's executor. For
-  // kLossAccepted, the worker must set the quarantine directory.
+  // PartitionLog::Open() on an I/O thread. Then call Add() on the shard's executor. For
+  // kLossAccepted, the I/O thread must set the quarantine directory.
   log::PartitionLog::OpenOptions OptionsFor(const PartitionId& id, Origin origin);
-  // Adds the partition to the PartitionStates: as a replica, or as a damaged log if `log` is an
-  // error or lacks committed records at its end. Two errors are returned instead, and add nothing:
-  // OUT_OF_RESOURCES, which is temporary, and any error in the creation of a new log.
+  // Adds the partition to the LocalPartitionRegistry: as a replica, or as a damaged log if `log` is
+  // an error or lacks committed records at its end. Two errors are returned instead, and add
+  // nothing: OUT_OF_RESOURCES, which is temporary, and any error in the creation of a new log.
   absl::Status Add(const std::string& directory, const log::PartitionIdentity& identity,
                    OpenedLog log, Origin origin);
 
-  log::TailBudget& tail_budget() { return tail_budget_; }
-  FreeSpace& space() { return space_; }
-  const FreeSpace& space() const { return space_; }
-  WriteFailures& write_failures() { return write_failures_; }
-  const WriteFailures& write_failures() const { return write_failures_; }
-  SetAsideStore& set_aside() { return set_aside_; }
-  const SetAsideStore& set_aside() const { return set_aside_; }
+  log::TailCacheBudget& tail_budget() { return tail_budget_; }
+  FreeSpaceMonitor& space() { return space_; }
+  const FreeSpaceMonitor& space() const { return space_; }
+  WriteFailureTracker& write_failures() { return write_failures_; }
+  const WriteFailureTracker& write_failures() const { return write_failures_; }
+  TruncatedRecordStore& set_aside() { return set_aside_; }
+  const TruncatedRecordStore& set_aside() const { return set_aside_; }
   TrafficByTopic& traffic() { return traffic_; }
 
  private:
-  void AddReplica(const log::PartitionIdentity& identity, std::unique_ptr<log::PartitionLog> log,
-                  Offset high_watermark);
-
-  Options options_;
   const std::shared_ptr<DataDirectory> directory_;
-  PartitionStates& partitions_;
-  PendingReplicas& pending_;
-  const Clock& clock_;
-  FreeSpace space_;
-  WriteFailures write_failures_;
-  SetAsideStore set_aside_;
+  LocalPartitionRegistry& partitions_;
+  DirtyReplicaQueue& pending_;
+  FreeSpaceMonitor space_;
+  WriteFailureTracker write_failures_;
+  TruncatedRecordStore set_aside_;
   TrafficByTopic traffic_;
-  log::TailBudget tail_budget_;
+  log::TailCacheBudget tail_budget_;
+  ReplicaContext context_;
   std::function<void(const PartitionId&)> on_damage_;
   uint64_t last_incarnation_ = 0;
 };

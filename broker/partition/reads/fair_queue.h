@@ -8,8 +8,8 @@
 
 namespace conclave::broker {
 
-// A queue in which clients take turns. The items of each client stay in their order, but a client
-// with many items does not delay the items of the others. Not thread-safe.
+// A queue that serves its clients in round-robin order. The items of each client stay in their
+// order, but a client with many items does not delay the items of the others. Not thread-safe.
 template <class Item>
 class FairQueue {
  public:
@@ -21,7 +21,7 @@ class FairQueue {
     items->second.push_back(std::move(item));
   }
 
-  // Removes the first item of the client whose turn it is. The queue must not be empty.
+  // Removes the first item of the next client in round-robin order. The queue must not be empty.
   Item Pop() {
     const auto items = turns_.front();
     turns_.pop_front();

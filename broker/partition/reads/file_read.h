@@ -15,18 +15,18 @@
 namespace conclave::broker {
 
 // One read from the files of a replica, which completes later. Anything may happen to the replica
-// meanwhile; Take() returns the result only if it is still right. The caller must check itself that
+// meanwhile; Take() returns the result only if it is still valid. The caller must check itself that
 // the replica still has the role that it needs.
 //
 // Not thread-safe; use it on the shard's executor. Destroying it cancels the read.
 template <class Result>
 class FileRead {
  public:
-  // Runs on a worker, and must own everything that it uses.
+  // Runs on an I/O thread, and must own everything that it uses.
   using Work = absl::AnyInvocable<absl::StatusOr<Result>(log::LogReader&)>;
 
-  // `reader` must come from the log of `replica`. `on_done` is called in a later task, when
-  // is_done() has become true. It may destroy this object.
+  // Starts the read. `reader` must come from the log of `replica`. `on_done` is called in a later
+  // task, when is_done() has become true. It may destroy this object.
   FileRead(ReadScheduler& scheduler, const ReadClient& client, const Replica& replica,
            log::LogReader reader, Work work, ReadScheduler::Task on_done)
       : scheduler_(scheduler),
@@ -47,7 +47,7 @@ class FileRead {
   bool is_done() const { return is_done_; }
 
   // Returns the result. Returns nullopt if the log was truncated or replaced, or if the records
-  // were deleted or compacted, since the read began. `replica` is the present replica of the
+  // were deleted or compacted, since the read began. `replica` is the current replica of the
   // partition. Call this once, when is_done(), and in the task that uses the result.
   std::optional<absl::StatusOr<Result>> Take(const Replica& replica) {
     if (replica.incarnation() != incarnation_ ||

@@ -6,11 +6,11 @@
 
 namespace conclave::broker {
 
-ReadScheduler::ReadScheduler(std::vector<Executor*> workers, Executor& executor)
+ReadScheduler::ReadScheduler(std::vector<Executor*> io_threads, Executor& executor)
     : executor_(executor),
-      reserved_(workers.size() > 1 ? workers.front() : nullptr),
+      reserved_(io_threads.size() > 1 ? io_threads.front() : nullptr),
       is_reserved_idle_(reserved_ != nullptr),
-      idle_(std::move(workers)) {
+      idle_(std::move(io_threads)) {
   CHECK(!idle_.empty());
   std::erase(idle_, reserved_);
 }
@@ -29,7 +29,7 @@ std::optional<MonotonicTime> ReadScheduler::OldestUrgentRead() const {
   return *urgent_.running.begin();
 }
 
-// Urgent reads come first, but they cannot take all workers from the other reads.
+// Urgent reads come first, but they cannot take all I/O threads from the other reads.
 ReadScheduler::Lane* ReadScheduler::NextLane() {
   if (is_reserved_idle_ && !urgent_.queue.empty()) return &urgent_;
   if (idle_.empty()) return nullptr;
@@ -47,24 +47,24 @@ void ReadScheduler::StartReads() {
 }
 
 void ReadScheduler::Start(Lane& lane, const Ticket& job) {
-  Executor* worker = reserved_;
+  Executor* io_thread = reserved_;
   if (&lane != &urgent_ || !std::exchange(is_reserved_idle_, false)) {
-    worker = idle_.back();
+    io_thread = idle_.back();
     idle_.pop_back();
   }
   const auto running = lane.running.insert(executor_.clock().Now());
-  Task finish = [this, &lane, running, worker, weak = std::weak_ptr(job)] {
-    if (worker == reserved_) {
+  Task finish = [this, &lane, running, io_thread, weak = std::weak_ptr(job)] {
+    if (io_thread == reserved_) {
       is_reserved_idle_ = true;
     } else {
-      idle_.push_back(worker);
+      idle_.push_back(io_thread);
     }
     lane.running.erase(running);
     ++finished_;
     StartReads();
     if (const Ticket job = weak.lock()) job->done();
   };
-  worker->Post(
+  io_thread->Post(
       [executor = &executor_, work = std::move(job->work), finish = std::move(finish)]() mutable {
         work();
         work = nullptr;

@@ -19,15 +19,16 @@ namespace conclave::broker {
 
 // Identifies the client of a read, for fair scheduling.
 struct ReadClient {
-  // Clients with different names take turns. A consumer has the name of its connection.
+  // The name of the client; for a consumer, the name of its connection. The scheduler serves the
+  // clients in round-robin order.
   std::string name;
-  // True if replication or groups wait for the read: it is for a follower or a coordinator.
+  // True if the read is for a follower or a coordinator, and therefore has priority.
   bool is_urgent = false;
 };
 
-// Runs reads from files on worker threads, so that the shard never waits for
-// them (docs/decisions/0045-reads.md). Each worker runs one read at a time. Clients take turns. The
-// first worker runs only urgent reads, unless it is the only one.
+// Runs reads from files on I/O threads, so that the shard never waits for
+// them (docs/decisions/0045-reads.md). Each I/O thread runs one read at a time. Clients are served
+// in round-robin order. The first I/O thread runs only urgent reads, unless it is the only one.
 //
 // Not thread-safe; use it on `executor`. Destroy it after all executors have stopped.
 class ReadScheduler {
@@ -35,20 +36,22 @@ class ReadScheduler {
 
  public:
   using Task = absl::AnyInvocable<void()>;
-  // Destroying the ticket cancels the read. Its work may still run, but `done` is not called.
+  // The handle of a scheduled read. Destroying the ticket cancels the read. Its work may still run,
+  // but `done` is not called.
   using Ticket = std::shared_ptr<Job>;
 
-  // `workers` must not be empty. The executors must outlive this object.
-  ReadScheduler(std::vector<Executor*> workers, Executor& executor);
+  // `io_threads` must not be empty. The executors must outlive this object.
+  ReadScheduler(std::vector<Executor*> io_threads, Executor& executor);
 
-  // Runs `work` on a worker, and then `done` in a later task of the executor. `work` must own
+  // Runs `work` on an I/O thread, and then `done` in a later task of the executor. `work` must own
   // everything that it uses. `done` may destroy the ticket.
   [[nodiscard]] Ticket Run(const ReadClient& client, Task work, Task done);
 
-  // Returns when the oldest running urgent read has started; nullopt if none is running.
+  // Returns when the oldest running read for a follower or a coordinator has started; nullopt if
+  // none is running.
   std::optional<MonotonicTime> OldestUrgentRead() const;
 
-  // The numbers of reads that wait for a worker, and that have finished.
+  // The number of reads that wait for an I/O thread.
   size_t waiting() const { return waiting_; }
   uint64_t finished() const { return finished_; }
   // The number of results that were discarded because the log had changed meanwhile.
@@ -66,16 +69,18 @@ class ReadScheduler {
     std::multiset<MonotonicTime> running;
   };
 
-  // Returns the lane that gets the next idle worker; nullptr if no read may start.
+  // Returns the queue (urgent or ordinary) that gets the next idle I/O thread; nullptr if no read
+  // may start.
   Lane* NextLane();
   void StartReads();
   void Start(Lane& lane, const Ticket& job);
 
   Executor& executor_;
-  // The worker for urgent reads only; nullptr if there is none.
+  // The I/O thread that is reserved for the reads of followers and coordinators; nullptr if there
+  // is none.
   Executor* const reserved_;
   bool is_reserved_idle_;
-  // The other workers that have no read.
+  // The idle I/O threads, except `reserved_`.
   std::vector<Executor*> idle_;
   Lane urgent_;
   Lane ordinary_;

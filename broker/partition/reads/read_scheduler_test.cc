@@ -67,7 +67,7 @@ TEST_F(ReadSchedulerTest, UrgentReadsDoNotStarveConsumers) {
   EXPECT_EQ(done_, "UUUa");
 }
 
-TEST_F(ReadSchedulerTest, ACancelledReadIsNotReportedAndFreesItsWorker) {
+TEST_F(ReadSchedulerTest, ACancelledReadIsNotReportedAndFreesItsIoThread) {
   for (const char name : {'a', 'b', 'c'}) Read("consumer", name);
   tickets_[0].reset();
   tickets_[1].reset();

@@ -1,10 +1,16 @@
 #ifndef CONCLAVE_BROKER_PARTITION_REPLICA_PARTITION_READER_H_
 #define CONCLAVE_BROKER_PARTITION_REPLICA_PARTITION_READER_H_
 
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "broker/log/derived/aborted_transactions.h"
+#include "broker/log/derived/epoch_cache.h"
+#include "broker/log/log_reader.h"
 #include "broker/log/partition_log.h"
 #include "common/base/types/ids.h"
 #include "common/data/metadata/partition_tier.h"
@@ -14,22 +20,32 @@ namespace conclave::broker {
 // Everything that a reader of a partition needs from its log. Fetches, offset lookups and
 // replication use only this class, so that they do not depend on where the records are stored.
 //
-// Get it from Replica::reader(), and do not keep it beyond the present task.
+// Get it from Replica::reader(), and do not keep it beyond the current task.
 class PartitionReader {
  public:
   PartitionReader(const log::PartitionLog& log, const PartitionTier& tier)
       : log_(log), tier_(tier) {}
 
-  // The first offset that clients can read, and the first one on this broker's disk. The records
-  // between them are only in the bucket; the methods below do not read these.
+  // The first offset that clients can read, from the disk or from the bucket.
   Offset start() const { return tier_.VisibleStart(log_.log_start()); }
+  // The first offset on this broker's disk. This class cannot read earlier records, which are only
+  // in the bucket.
   Offset local_start() const { return log_.log_start(); }
   // The base offset of the batch that contains local_start().
   Offset first_local_batch() const { return log_.first_batch(); }
   // The offset after the last record, committed or not. Consumers stop at Replica::ReadLimit().
   Offset end() const { return log_.log_end(); }
+  // Compaction may have removed tombstones below this offset.
+  Offset tombstones_removed_below() const {
+    return std::min(log_.tombstones_removed_below(), end());
+  }
+  // Returns false if the local log ends before the tier in the bucket, or diverges from the tier.
+  // Such a replica must not lead.
+  bool ContinuesTier() const { return tier_.IsContinuedBy(end(), EpochOf(tier_.end() - 1)); }
 
-  // PartitionLog explains these four. None of them waits for the disk; FileRead runs a LogReader.
+  // These methods read the log without blocking. ReadFromMemory() returns nullopt if the records
+  // are not in memory. The Begin methods return a LogReader, which a FileRead runs on an I/O
+  // thread.
   absl::StatusOr<std::optional<log::LogRead>> ReadFromMemory(Offset from, size_t max_bytes,
                                                              Offset limit) const {
     return log_.ReadFromMemory(from, max_bytes, limit);
@@ -45,7 +61,8 @@ class PartitionReader {
   // Returns the leader epoch of the record at `offset`; nullopt if it is not known.
   std::optional<LeaderEpoch> EpochOf(Offset offset) const { return log_.epochs().EpochOf(offset); }
 
-  // TransactionIndex explains these two.
+  // Returns the aborted transactions that overlap [from, limit). Lowers `limit` if there are more
+  // than about `max_count`.
   log::AbortedTransactions AbortedIn(Offset from, Offset& limit, size_t max_count) const {
     return log_.transactions().AbortedIn(from, limit, max_count);
   }

@@ -12,7 +12,9 @@ TEST(PartitionReaderTest, ReadsOnlyTheRecordsAfterADeletion) {
   PartitionWorld world;
   Replica& replica = world.Create(0);
   world.AppendCommitted(replica, 3);
-  ReplicaHandle(world.pending, &replica)->RemoveRecords(Offset(1), [](const absl::Status&) {});
+  ReplicaHandle(world.pending, &replica)
+      ->requests()
+      .RemoveRecords(Offset(1), [](const absl::Status&) {});
   world.RunFor(Duration::Milliseconds(1));
   const PartitionReader reader = replica.reader();
   EXPECT_EQ(reader.start(), Offset(1));

@@ -9,18 +9,19 @@
 #include "broker/log/changes/file_change.h"
 #include "broker/log/derived/producer_state.h"
 #include "broker/log/partition_log.h"
-#include "broker/partition/disk/set_aside_store.h"
+#include "broker/partition/disk/truncated_record_store.h"
 #include "common/base/error/error.h"
 #include "common/base/types/ids.h"
 #include "common/data/metadata/partition.h"
 
 namespace conclave::broker {
 
-// Tracks a follower's truncation or reset until it has ended. It may first have to copy the records
-// to the SetAsideStore, in several steps. Not thread-safe.
+// Tracks the truncation or reset of a log until it has ended. It may first have to copy the records
+// to the TruncatedRecordStore, in several steps. Not thread-safe.
 class PendingTruncation {
  public:
-  // With `set_aside_from`, the records from that offset on are copied first.
+  // Creates a truncation to the offset `end`. With `set_aside_from`, the records from that offset
+  // on are first saved in the TruncatedRecordStore, if the log has any.
   static PendingTruncation Cut(Offset end, std::optional<Offset> set_aside_from) {
     return PendingTruncation(end, set_aside_from, std::nullopt);
   }
@@ -32,14 +33,17 @@ class PendingTruncation {
     return reset;
   }
 
+  Offset end() const { return end_; }
+  bool is_reset() const { return producers_.has_value(); }
   // True between BeginStep() and FinishStep().
   bool is_running() const { return is_running_; }
 
   log::FileChange BeginStep(const PartitionId& id, log::PartitionLog& log,
-                            SetAsideStore& set_aside) {
+                            TruncatedRecordStore& set_aside) {
     is_running_ = true;
-    if (set_aside_from_)
-      return set_aside.BeginCopy(id, log, std::max(*set_aside_from_, log.log_start()));
+    if (set_aside_from_) set_aside_from_ = std::max(*set_aside_from_, log.log_start());
+    if (set_aside_from_ >= log.log_end()) set_aside_from_.reset();
+    if (set_aside_from_) return set_aside.BeginCopy(id, log, *set_aside_from_);
     return producers_ ? log.BeginReset(end_, *producers_, epoch_before_)
                       : log.BeginTruncation(end_);
   }
@@ -59,7 +63,7 @@ class PendingTruncation {
 
   Offset end_;
   std::optional<Offset> set_aside_from_;
-  // Set for a reset.
+  // The producer state with which the log restarts after a reset; nullopt for a plain truncation.
   std::optional<log::ProducerState::Producers> producers_;
   std::optional<LeaderEpoch> epoch_before_;
   bool is_running_ = false;

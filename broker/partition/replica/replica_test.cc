@@ -8,6 +8,7 @@
 
 #include "broker/log/testing/fault_file_system.h"
 #include "broker/log/testing/log_testing.h"
+#include "broker/partition/testing/partition_world.h"
 #include "common/testing/sim/sim_clock.h"
 #include "common/testing/sim/sim_scheduler.h"
 
@@ -23,17 +24,14 @@ class Watcher : public ReplicaWatcher {
 class ReplicaTest : public testing::Test {
  protected:
   std::unique_ptr<Replica> Make(uint64_t incarnation) {
-    Replica::Options options;
-    options.self = BrokerId(1);
-    options.incarnation = incarnation;
     return std::make_unique<Replica>(
         log::PartitionIdentity{"t", TopicId::FromRandom(1, 2), PartitionIndex(0)},
-        log_testing::Open(fs_, log_testing::SmallSegments()), Offset(0), std::move(options),
-        clock_);
+        log_testing::Open(fs_, log_testing::SmallSegments()), Offset(0), incarnation, context_);
   }
 
-  SimScheduler scheduler_;
-  SimClock clock_{scheduler_};
+  PartitionWorld world_;
+  const Clock& clock_ = world_.clock;
+  const ReplicaContext& context_ = world_.Create(1).context();
   log::FaultFileSystem fs_{1};
 };
 
@@ -42,17 +40,17 @@ TEST_F(ReplicaTest, RemovingAWatchOfAnEarlierReplicaDoesNotAffectTheNewOne) {
   Watcher before;
   Watcher now;
   auto damaged = Make(1);
-  const uint64_t old_watch = damaged->Watch(&before);
+  const uint64_t old_watch = damaged->watchers().Add(&before);
   damaged.reset();
   auto replica = Make(2);
   replica->ProcessPending();
-  const uint64_t watch = replica->Watch(&now);
-  replica->Unwatch(old_watch);
+  const uint64_t watch = replica->watchers().Add(&now);
+  replica->watchers().Remove(old_watch);
   replica->EndRole();
   replica->ProcessPending();
   EXPECT_EQ(now.notifications, 1);
   EXPECT_EQ(before.notifications, 0);
-  replica->Unwatch(watch);
+  replica->watchers().Remove(watch);
   replica->EndRole();
   replica->ProcessPending();
   EXPECT_EQ(now.notifications, 1);
@@ -61,17 +59,8 @@ TEST_F(ReplicaTest, RemovingAWatchOfAnEarlierReplicaDoesNotAffectTheNewOne) {
 // The controller may have accepted a proposed ISR and elected its new member. That replica may
 // still have the records.
 TEST_F(ReplicaTest, ADeletionIsNotConfirmedWhileAProposedMemberHasTheRecords) {
-  FreeSpace space(fs_, "/", 0);
-  Replica::Options options;
-  options.self = BrokerId(1);
-  options.replica_lag_time_max = Duration::Seconds(10);
-  options.space = &space;
-  WriteFailures write_failures;
-  options.write_failures = &write_failures;
-  Replica replica({"t", TopicId::FromRandom(1, 2), PartitionIndex(0)},
-                  log_testing::Open(fs_, log_testing::SmallSegments()), Offset(0),
-                  std::move(options), clock_);
-  replica.SetConfig(ResolveTopicConfig({}, 2));
+  Replica& replica = world_.Create(0);
+  SetTopicConfig(replica, ResolveTopicConfig({}, 2));
   replication::PartitionState state;
   state.leader_epoch = LeaderEpoch(1);
   state.replicas = {BrokerId(1), BrokerId(2)};
@@ -79,11 +68,11 @@ TEST_F(ReplicaTest, ADeletionIsNotConfirmedWhileAProposedMemberHasTheRecords) {
   const BrokerEpoch epoch(5);
   replica.Lead(state, /*min_isr=*/1, {{BrokerId(2), {epoch, /*eligible=*/true}}});
   const Buffer batch = log_testing::MakeBatch({.records = 3});
-  ASSERT_TRUE(replica.Append(batch, log_testing::HeaderOf(batch)).ok());
-  auto sync = replica.BeginSync();
+  ASSERT_TRUE(replica.appender().AppendAsLeader(batch, log_testing::HeaderOf(batch)).ok());
+  auto sync = replica.syncs().BeginSync();
   ASSERT_TRUE(sync.ok());
   const absl::Status synced = sync->Run();
-  ASSERT_TRUE(replica.FinishSync(*sync, synced).ok());
+  ASSERT_TRUE(replica.syncs().FinishSync(*sync, synced).ok());
 
   const replication::LogPosition all{Offset(3), Offset(3)};
   const replication::FetchSession session(1);
@@ -100,7 +89,8 @@ TEST_F(ReplicaTest, ADeletionIsNotConfirmedWhileAProposedMemberHasTheRecords) {
   ASSERT_TRUE(replica.leader()->HasProposalInFlight());
 
   std::optional<absl::Status> result;
-  replica.RemoveRecords(Offset(3), [&result](const absl::Status& status) { result = status; });
+  replica.requests().RemoveRecords(Offset(3),
+                                   [&result](const absl::Status& status) { result = status; });
   replica.ProcessPending();
   EXPECT_FALSE(result) << "broker 2 has not deleted the records yet";
   replica.EndRole();

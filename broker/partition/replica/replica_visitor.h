@@ -4,8 +4,8 @@
 #include <functional>
 #include <utility>
 
-#include "broker/partition/disk/run_state.h"
-#include "broker/partition/replica/partition_states.h"
+#include "broker/partition/disk/shard_run_state.h"
+#include "broker/partition/replica/local_partition_registry.h"
 #include "common/base/executor/executor.h"
 
 namespace conclave::broker {
@@ -14,7 +14,7 @@ namespace conclave::broker {
 // there may be thousands of replicas, and other tasks can run between two visits. Calls
 // `visit` for each replica with an id greater than `after`, until it returns false or the broker
 // stops. Then calls `done`. The referenced objects must exist until then.
-inline void VisitReplicas(PartitionStates& partitions, const RunState& run_state,
+inline void VisitReplicas(LocalPartitionRegistry& partitions, const ShardRunState& run_state,
                           Executor& executor, std::function<bool(Replica&)> visit,
                           std::function<void()> done, const PartitionId& after = PartitionId()) {
   executor.Post([&partitions, &run_state, &executor, visit = std::move(visit),

@@ -3,8 +3,10 @@
 
 #include <cstdint>
 #include <map>
+#include <utility>
 #include <vector>
 
+#include "common/base/types/ids.h"
 #include "common/data/metadata/partition.h"
 
 namespace conclave::broker {
@@ -13,7 +15,8 @@ namespace conclave::broker {
 class ReplicaWatcher {
  public:
   virtual ~ReplicaWatcher() = default;
-  // May add and remove watches, also of this replica.
+  // Called after the replica's high watermark or role has changed. It may add and remove watches,
+  // also of this replica.
   virtual void OnReplicaChanged(const PartitionId& id) = 0;
 };
 
@@ -31,11 +34,19 @@ class ReplicaWatchers {
   }
   void Remove(uint64_t watch) { watchers_.erase(watch); }
 
+  void MarkChanged() { has_changed_ = true; }
+  // Reports that a consumer reads from this follower. WakeReaders() has an effect only after that.
+  void NoteReader() { has_readers_ = true; }
+  bool has_readers() const { return has_readers_; }
+  void WakeReaders() { has_changed_ |= std::exchange(has_readers_, false); }
+
+  // Notifies all watchers if MarkChanged() or WakeReaders() has asked for that.
   void Notify(const PartitionId& id) {
+    if (!std::exchange(has_changed_, false)) return;
     std::vector<uint64_t> watches;
     for (const auto& [watch, watcher] : watchers_) watches.push_back(watch);
     for (const uint64_t watch : watches) {
-      // An earlier watcher in this loop may have removed it.
+      // An earlier watcher in this loop may have removed this watch.
       const auto found = watchers_.find(watch);
       if (found != watchers_.end()) found->second->OnReplicaChanged(id);
     }
@@ -43,6 +54,8 @@ class ReplicaWatchers {
 
  private:
   uint64_t last_id_;
+  bool has_changed_ = false;
+  bool has_readers_ = false;
   std::map<uint64_t, ReplicaWatcher*> watchers_;
 };
 

@@ -16,6 +16,18 @@ struct TopicTraffic {
   uint64_t sent_bytes = 0;
 };
 
+// Counts the bytes that one replica has appended as a leader, and has sent to clients.
+struct ReplicaTraffic {
+  void CountSent(size_t bytes) {
+    topic->sent_bytes += bytes;
+    sent_bytes += bytes;
+  }
+
+  std::shared_ptr<TopicTraffic> topic;
+  uint64_t appended_bytes = 0;
+  uint64_t sent_bytes = 0;
+};
+
 // The traffic of all topics with partitions on this broker. The replicas of a topic share one
 // TopicTraffic, so that its counters never decrease when a replica moves away.
 //
@@ -23,7 +35,8 @@ struct TopicTraffic {
 class TrafficByTopic {
  public:
   std::shared_ptr<TopicTraffic> Of(const std::string& topic) {
-    // A broker whose metrics nobody reads must forget deleted topics, too.
+    // All() removes the entries of deleted topics. Call it here, too, in case nobody reads the
+    // metrics.
     if (topics_.size() >= cleanup_at_) cleanup_at_ = 2 * All().size() + 16;
     std::shared_ptr<TopicTraffic>& traffic = topics_[topic];
     if (traffic == nullptr) traffic = std::make_shared<TopicTraffic>();

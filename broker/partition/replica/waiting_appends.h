@@ -57,7 +57,8 @@ class WaitingAppends {
     Callback append;
   };
 
-  // Most replicas have no waiting appends, and an empty list needs no memory.
+  // This is a std::list because an empty list allocates no memory, and most replicas have no
+  // waiting appends.
   std::list<Waiting> waiting_;
   size_t bytes_ = 0;
 };

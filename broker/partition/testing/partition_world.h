@@ -10,14 +10,16 @@
 
 #include "broker/log/testing/log_testing.h"
 #include "broker/partition/disk/data_directory.h"
-#include "broker/partition/disk/disk_watch.h"
+#include "broker/partition/disk/disk_hang_detector.h"
 #include "broker/partition/disk/file_work_queue.h"
-#include "broker/partition/disk/run_state.h"
+#include "broker/partition/disk/shard_run_state.h"
+#include "broker/partition/leadership/leadership_context.h"
+#include "broker/partition/leadership/leadership_lease.h"
 #include "broker/partition/lifecycle/replica_opener.h"
 #include "broker/partition/reads/read_scheduler.h"
-#include "broker/partition/replica/partition_states.h"
-#include "broker/partition/replica/pending_replicas.h"
-#include "broker/partition/replica/replica_changes.h"
+#include "broker/partition/replica/dirty_replica_queue.h"
+#include "broker/partition/replica/file_change_runner.h"
+#include "broker/partition/replica/local_partition_registry.h"
 #include "broker/partition/testing/executor_syncs.h"
 #include "common/base/fs/sim_file_system.h"
 #include "common/data/config/topic_config.h"
@@ -27,6 +29,12 @@
 #include "common/testing/sim/sim_scheduler.h"
 
 namespace conclave::broker {
+
+inline void SetTopicConfig(Replica& replica, const TopicConfig& config) {
+  ReplicaMetadata metadata = replica.metadata();
+  metadata.config = config;
+  replica.SetMetadata(std::move(metadata));
+}
 
 // The partitions of one broker, without its network and without metadata. Everything runs in
 // virtual time. For the unit tests of this folder.
@@ -42,7 +50,7 @@ class PartitionWorld {
                 [this](const std::vector<PartitionId>& ids) {
                   for (const PartitionId& id : ids) {
                     Replica* replica = partitions.FindReplica(id);
-                    if (replica == nullptr || !replica->ClearPending()) continue;
+                    if (replica == nullptr || !replica->SetPending(false)) continue;
                     replica->ProcessPending();
                     changes.Offer(*replica);
                   }
@@ -78,23 +86,27 @@ class PartitionWorld {
   // Makes the replica the only one of its partition, appends `records` batches of one record, and
   // syncs them. They are committed then.
   void AppendCommitted(Replica& replica, int records, const log_testing::BatchSpec& spec = {}) {
-    replication::PartitionState state;
-    state.leader_epoch = LeaderEpoch(1);
-    state.replicas = state.isr = {BrokerId(1)};
-    replica.SetConfig(ResolveTopicConfig({}, 1));
-    replica.Lead(state, 1, {});
+    SetTopicConfig(replica, ResolveTopicConfig({}, 1));
+    Lead(replica, LeaderEpoch(1));
     for (int i = 0; i < records; ++i) {
       const Buffer batch = log_testing::MakeBatch(spec);
-      EXPECT_TRUE(replica.Append(batch, log_testing::HeaderOf(batch)).ok());
+      EXPECT_TRUE(replica.appender().AppendAsLeader(batch, log_testing::HeaderOf(batch)).ok());
     }
     Sync(replica);
     ASSERT_EQ(replica.high_watermark(), replica.log().log_end());
   }
+  void Lead(Replica& replica, LeaderEpoch epoch, std::vector<BrokerId> isr = {BrokerId(1)}) {
+    replication::PartitionState state;
+    state.leader_epoch = epoch;
+    state.replicas = state.isr = std::move(isr);
+    replica.Lead(state, /*min_isr=*/1, {});
+  }
+
   void Sync(Replica& replica) {
-    auto sync = replica.BeginSync();
+    auto sync = replica.syncs().BeginSync();
     ASSERT_TRUE(sync.ok()) << sync.status();
     const absl::Status result = sync->Run();
-    ASSERT_TRUE(replica.FinishSync(*sync, result).ok());
+    ASSERT_TRUE(replica.syncs().FinishSync(*sync, result).ok());
   }
 
   void RunFor(Duration duration) { scheduler.RunFor(duration); }
@@ -111,22 +123,24 @@ class PartitionWorld {
   SimExecutor executor{scheduler, clock};
   SimExecutor background{scheduler, clock};
   SimExecutor disk{scheduler, clock};
-  ExecutorSyncs workers{disk};
+  ExecutorSyncs io_threads{disk};
   SimExecutor reader{scheduler, clock};
   ReadScheduler reads{{&reader}, executor};
   // Runs all lanes of `file_work`.
   SimExecutor files{scheduler, clock};
   FileWorkQueue file_work{{&files, &files, &files}, executor};
-  DiskWatch disk_watch{"data"};
+  DiskHangDetector disk_watch{"data"};
   std::unique_ptr<SimFileSystem> fs;
   std::shared_ptr<DataDirectory> directory;
   // The error after which the process would have ended.
   absl::Status fatal;
-  RunState run_state;
-  PartitionStates partitions;
-  PendingReplicas pending;
+  ShardRunState run_state;
+  LocalPartitionRegistry partitions;
+  DirtyReplicaQueue pending;
   ReplicaOpener opener;
-  ReplicaChanges changes{partitions, pending, run_state, file_work, disk_watch, clock};
+  FileChangeRunner changes{partitions, pending, run_state, file_work, disk_watch, clock};
+  LeadershipLease lease{partitions, pending, executor, [](const auto&) {}};
+  LeadershipContext leaderships{partitions, pending, lease, run_state, reads, executor};
 
  private:
   static std::unique_ptr<SimFileSystem> NewDisk() {

@@ -6,14 +6,13 @@
 #include <deque>
 
 #include "absl/status/status.h"
-#include "absl/strings/str_cat.h"
-#include "broker/tier/root_search.h"
+#include "broker/bucket/root_search.h"
 #include "common/base/error/coroutine_macros.h"
 #include "common/base/error/error.h"
 #include "common/base/types/ids.h"
+#include "common/data/bucket/metadata_backup.h"
 #include "common/data/metadata/bucket_state.h"
 #include "common/data/metadata/partition.h"
-#include "common/data/tier/metadata_backup.h"
 #include "conclave/v1/errors.pb.h"
 #include "conclave/v1/security_records.pb.h"
 #include "conclave/v1/tier_records.pb.h"
@@ -34,19 +33,18 @@ struct SearchedPartition {
 // The first upload may have ended before it stored its root. An object of a later upload proves
 // that a root has existed.
 Future<absl::Status> CheckRootless(bucket::BucketClient& client, SearchedPartition partition) {
-  CO_ASSIGN_OR_RETURN(const auto names,
-                      co_await tier::ListNames(client, partition.id, tier::ObjectKind::kRecords));
+  CO_ASSIGN_OR_RETURN(const auto names, co_await bucket::ListNames(client, partition.id,
+                                                                   bucket::ObjectKind::kRecords));
   partition.result->set_has_unlisted_records(!names.empty());
   if (std::ranges::all_of(names, [](const auto& name) { return name.generation == 1; }))
     co_return absl::OkStatus();
-  co_return MakeError(v1::CORRUPT_MESSAGE,
-                      absl::StrCat("the folder ", tier::FolderOf(partition.id),
-                                   " has records, but the root that lists them is missing"));
+  co_return MakeError(v1::CORRUPT_MESSAGE, "the folder ", bucket::FolderOf(partition.id),
+                      " has records, but the root that lists them is missing");
 }
 
 Future<absl::Status> SearchPartition(bucket::BucketClient& client, SearchedPartition partition,
                                      v1::ReportBucketRequest& request) {
-  CO_ASSIGN_OR_RETURN(const auto found, co_await tier::FindNewestRoot(client, partition.id));
+  CO_ASSIGN_OR_RETURN(const auto found, co_await bucket::FindNewestRoot(client, partition.id));
   if (!found) co_return co_await CheckRootless(client, partition);
   *request.add_tiers() = ToTierRecord(partition.id, found->pointer);
   partition.result->set_is_in_bucket(true);
@@ -67,11 +65,9 @@ Future<absl::Status> SearchPartitions(bucket::BucketClient& client,
     if (searched.ok()) continue;
     queue.clear();
     co_return MakeError(
-        ErrorCodeOf(searched),
-        absl::StrCat(
-            "cannot restore ", partition.topic->name(), "-", partition.id.index.value(), ": ",
-            searched.message(),
-            ". If an object is damaged for good, see \"Damaged objects\" in docs/bucket.md"));
+        ErrorCodeOf(searched), "cannot restore ", partition.topic->name(), "-",
+        partition.id.index.value(), ": ", searched.message(),
+        ". If an object is damaged for good, see \"Damaged objects\" in docs/bucket.md");
   }
   co_return absl::OkStatus();
 }

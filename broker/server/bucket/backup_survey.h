@@ -9,9 +9,9 @@
 
 namespace conclave::broker {
 
-// Finds the newest tier of each partition in `request.backup`, and adds the pointers to `request`.
-// Returns what a restore into the cluster of `image` brings back. The references must outlive the
-// future.
+// Finds the newest uploaded manifest of each partition in `request.backup`, and adds pointers to
+// these manifests to `request`. Returns a summary of what a restore into the cluster of `image`
+// would recover. The references must outlive the future.
 Future<absl::StatusOr<v1::SetBucketResponse>> SurveyBackup(bucket::BucketClient& client,
                                                            const MetadataImage& image,
                                                            v1::ReportBucketRequest& request);

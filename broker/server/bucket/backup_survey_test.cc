@@ -4,8 +4,8 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "broker/tier/format/object_name.h"
-#include "broker/tier/testing/tier_world.h"
+#include "broker/bucket/format/object_name.h"
+#include "broker/bucket/testing/tier_world.h"
 #include "common/base/error/error.h"
 #include "common/data/metadata/image.h"
 #include "conclave/v1/bucket.pb.h"
@@ -29,7 +29,7 @@ class BackupSurveyTest : public testing::Test {
     return world_.Wait(SurveyBackup(world_.client, image_, request_));
   }
 
-  tier::TierWorld world_;
+  bucket::TierWorld world_;
   const MetadataImage image_;
   v1::ReportBucketRequest request_;
   v1::TopicBackup& topic_ = *request_.mutable_backup()->add_topics();
@@ -45,7 +45,7 @@ TEST_F(BackupSurveyTest, FindsTheNewestTierOfEachPartition) {
 }
 
 TEST_F(BackupSurveyTest, NamesThePartitionOfADamagedRoot) {
-  for (const std::string& key : world_.Keys(tier::ObjectKind::kRoot))
+  for (const std::string& key : world_.Keys(bucket::ObjectKind::kRoot))
     world_.store.objects()[key] = "damage";
   EXPECT_EQ(Survey().status().message().find("cannot restore t-3: "), 0u);
 }
@@ -56,12 +56,12 @@ TEST_F(BackupSurveyTest, RefusesAnAbsurdNumberOfPartitions) {
 }
 
 TEST_F(BackupSurveyTest, RefusesALostRootAndReportsAnUnfinishedFirstUpload) {
-  for (const std::string& key : world_.Keys(tier::ObjectKind::kRoot))
+  for (const std::string& key : world_.Keys(bucket::ObjectKind::kRoot))
     world_.store.objects().erase(key);
   EXPECT_EQ(Survey().status().message().find("cannot restore t-3: "), 0u);
 
   for (int i = 0; i < 2; ++i)
-    world_.store.objects().erase(world_.Keys(tier::ObjectKind::kRecords).back());
+    world_.store.objects().erase(world_.Keys(bucket::ObjectKind::kRecords).back());
   const auto found = Survey();
   ASSERT_EQ(found.status(), absl::OkStatus());
   EXPECT_FALSE(found->topics(0).partitions(0).has_unlisted_records());

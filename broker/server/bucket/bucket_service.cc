@@ -70,10 +70,10 @@ void BucketService::AddMethods(MethodTable& table) {
   });
 }
 
-absl::StatusOr<std::shared_ptr<BucketSession>> BucketService::OpenSession(const std::string& url,
-                                                                          bool is_new) {
-  return BucketSession::Open(url, is_new, config_, environment_.open, executor_,
-                             Random(environment_.random.Next()));
+absl::StatusOr<std::shared_ptr<BucketClientSet>> BucketService::OpenSession(const std::string& url,
+                                                                            bool is_new) {
+  return BucketClientSet::Open(url, is_new, config_, environment_.open, executor_,
+                               Random(environment_.random.Next()));
 }
 
 void BucketService::OnMetadata(const MetadataImage& image) {
@@ -90,6 +90,7 @@ void BucketService::SetConfig(const BucketConfig& config) {
 }
 
 void BucketService::FollowMetadata() {
+  executor_.CheckCurrent();
   const v1::BucketRecord& bucket = image_.bucket().record();
   if (std::exchange(bucket_id_, bucket.id()) == bucket.id()) return;
   opened_ = absl::StatusOr<std::shared_ptr<Opened>>();
@@ -109,6 +110,7 @@ void BucketService::FollowMetadata() {
 }
 
 absl::Status BucketService::Use(uint64_t bucket_id, std::shared_ptr<Opened>& opened) const {
+  executor_.CheckCurrent();
   if (bucket_id == 0 || bucket_id != bucket_id_)
     return MakeError(v1::STORAGE_ERROR, "the bucket of the cluster has changed; try again");
   if (!opened_.ok()) return MakeError(v1::STORAGE_ERROR, std::string(opened_.status().message()));
@@ -129,10 +131,10 @@ void BucketService::EverySecond() {
   if (is_ticking_) executor_.PostAfter(Duration::Seconds(1), [this] { EverySecond(); });
   if (executor_.clock().Now() - read_error_at_ > kReadErrorTime) read_error_ = absl::OkStatus();
   if (opened_.ok()) (*opened_)->writers.Prune();
-  if (opened_.ok() && BucketDuties::AreOf(self_, image_)) {
+  if (opened_.ok() && BucketMaintenance::AreOf(self_, image_)) {
     if (duties_ == nullptr) {
-      duties_ = std::make_unique<BucketDuties>(image_, *(*opened_)->session, reports_,
-                                               Random(environment_.random.Next()));
+      duties_ = std::make_unique<BucketMaintenance>(image_, *(*opened_)->session, reports_,
+                                                    Random(environment_.random.Next()));
     }
     duties_->Tick(config_.upload_interval);
   } else {

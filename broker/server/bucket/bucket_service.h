@@ -10,10 +10,10 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "broker/server/bucket/bucket_duties.h"
-#include "broker/server/bucket/bucket_reports.h"
-#include "broker/server/bucket/bucket_session.h"
-#include "broker/server/bucket/tier_writers.h"
+#include "broker/server/bucket/bucket_client_set.h"
+#include "broker/server/bucket/bucket_maintenance.h"
+#include "broker/server/bucket/bucket_reporter.h"
+#include "broker/server/bucket/tier_writer_registry.h"
 #include "common/base/executor/executor.h"
 #include "common/base/executor/future.h"
 #include "common/base/executor/task_host.h"
@@ -37,21 +37,21 @@ namespace conclave::broker {
 // all executors have stopped.
 class BucketService {
  public:
-  // The present bucket, for work that runs on the bucket's executor.
+  // The clients and writers of the current bucket, for work that runs on the bucket's executor.
   struct Opened {
-    Opened(std::shared_ptr<BucketSession> opened, const MetadataImage& image,
-           BucketReports& reports, Random random)
+    Opened(std::shared_ptr<BucketClientSet> opened, const MetadataImage& image,
+           BucketReporter& reports, Random random)
         : id(image.bucket().record().id()),
           session(std::move(opened)),
           writers(image, *session, reports, random) {}
 
     const uint64_t id;
-    const std::shared_ptr<BucketSession> session;
-    TierWriters writers;
+    const std::shared_ptr<BucketClientSet> session;
+    TierWriterRegistry writers;
   };
 
-  // The service cancels a read ten seconds after its caller has given up. It never cancels a
-  // change.
+  // Says whether a Call() reads or modifies the bucket. A read is cancelled ten seconds after its
+  // caller stops waiting. A modification is never cancelled.
   enum class Kind { kRead, kChange };
 
   struct Environment {
@@ -59,8 +59,8 @@ class BucketService {
     BucketOpener open;
     Transport& transport;
     Random random;
-    // Returns a caller for the active controller, with responses on `executor`. The argument
-    // returns the metadata of this object.
+    // Creates a client for the active controller, with responses on `executor`. The argument gives
+    // that client access to this service's metadata.
     std::function<std::unique_ptr<FailoverCaller>(std::function<const MetadataImage&()>)>
         controllers;
   };
@@ -68,13 +68,13 @@ class BucketService {
   BucketService(BrokerId self, ClusterId cluster_id, BucketConfig config, Environment environment);
 
   void AddMethods(MethodTable& table);
-  // Call this before the shards get the same metadata.
+  // Applies new cluster metadata. Call this before the shards get the same metadata.
   void OnMetadata(const MetadataImage& image);
   void SetConfig(const BucketConfig& config);
 
-  // Calls `work` with an Opened on the bucket's executor, and returns its result on `caller`, which
-  // must be the present executor. `work` must own what it uses. Result must be an absl::Status or
-  // an absl::StatusOr. Fails with STORAGE_ERROR if the bucket with this id cannot be used.
+  // Runs `work(Opened&)` on the bucket's executor. Returns the result on `caller`, which must be
+  // the current executor. `work` must own what it uses. Result must be an absl::Status or an
+  // absl::StatusOr. Fails with STORAGE_ERROR if the bucket with this id cannot be used.
   template <class Result, class Work>
   Future<Result> Call(Executor& caller, uint64_t bucket_id, Kind kind, Work work) {
     const typename Future<Result>::Promise result;
@@ -94,7 +94,8 @@ class BucketService {
     co_return value;
   }
 
-  // Returns what the broker knew at most a second ago; nullopt if the cluster has no bucket.
+  // Returns the status of the bucket, which is at most one second old; nullopt if the cluster has
+  // no bucket.
   std::optional<v1::BucketReport> Report() const;
 
  private:
@@ -114,7 +115,7 @@ class BucketService {
   // Adds a method whose handler is a coroutine.
   template <class Request, class Response, class Handle>
   void AddMethod(MethodTable& table, const Method<Request, Response>& method, Handle handle);
-  absl::StatusOr<std::shared_ptr<BucketSession>> OpenSession(const std::string& url, bool is_new);
+  absl::StatusOr<std::shared_ptr<BucketClientSet>> OpenSession(const std::string& url, bool is_new);
   absl::Status Use(uint64_t bucket_id, std::shared_ptr<Opened>& opened) const;
   void NoteRead(const absl::Status& result);
   void FollowMetadata();
@@ -128,12 +129,12 @@ class BucketService {
   Executor& executor_;
   MetadataImage image_;
   const std::unique_ptr<FailoverCaller> controllers_;
-  BucketReports reports_;
+  BucketReporter reports_;
 
   // The id of the bucket that the broker has last tried to open, and the result.
   uint64_t bucket_id_ = 0;
   absl::StatusOr<std::shared_ptr<Opened>> opened_;
-  std::unique_ptr<BucketDuties> duties_;
+  std::unique_ptr<BucketMaintenance> duties_;
   absl::Status read_error_;
   MonotonicTime read_error_at_;
   bool is_ticking_ = false;

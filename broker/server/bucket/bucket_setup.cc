@@ -3,15 +3,15 @@
 #include <map>
 
 #include "absl/strings/str_cat.h"
+#include "broker/bucket/metadata_backups.h"
 #include "broker/server/bucket/backup_survey.h"
-#include "broker/tier/metadata_backups.h"
 #include "common/base/error/coroutine_macros.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/types/time.h"
+#include "common/data/bucket/metadata_backup.h"
 #include "common/data/metadata/broker.h"
 #include "common/data/metadata/partition_tier.h"
-#include "common/data/tier/metadata_backup.h"
 #include "common/network/bucket/bucket.h"
 #include "common/network/bucket/bucket_url.h"
 #include "common/network/bucket/ownership.h"
@@ -28,8 +28,8 @@ constexpr Duration kProbeTimeout = Duration::Seconds(30);
 
 absl::Status OnBroker(BrokerId broker, const absl::Status& status) {
   if (status.ok()) return status;
-  return MakeError(ErrorCodeOf(status), absl::StrCat("broker ", broker.value(),
-                                                     " cannot use the bucket: ", status.message()));
+  return MakeError(ErrorCodeOf(status), "broker ", broker.value(),
+                   " cannot use the bucket: ", status.message());
 }
 
 absl::Status NoBackup() {
@@ -39,7 +39,7 @@ absl::Status NoBackup() {
 
 }  // namespace
 
-absl::StatusOr<BucketSession*> BucketSetup::Open(const std::string& url, bool is_new) {
+absl::StatusOr<BucketClientSet*> BucketSetup::Open(const std::string& url, bool is_new) {
   if (url.empty())
     return MakeError(v1::INVALID_REQUEST, "there is no bucket; see 'conclave bucket set --help'");
   ASSIGN_OR_RETURN(session_, environment_.open(url, is_new));
@@ -83,7 +83,7 @@ Future<absl::StatusOr<v1::SetBucketResponse>> BucketSetup::Set(v1::SetBucketRequ
   if (!is_new) {
     // The broker reads the backup again after the claim. Until the claim, the old cluster could
     // delete objects that an earlier backup needs.
-    CO_ASSIGN_OR_RETURN(auto backup, co_await tier::LoadMetadataBackup(client()));
+    CO_ASSIGN_OR_RETURN(auto backup, co_await bucket::LoadMetadataBackup(client()));
     if (!backup) co_return NoBackup();
     *report.mutable_backup() = *std::move(backup);
     CO_ASSIGN_OR_RETURN(response, co_await SurveyBackup(session_->reads(), image, report));
@@ -96,16 +96,14 @@ Future<absl::StatusOr<int32_t>> BucketSetup::ClaimUnused(std::string url) {
   const bucket::Owner owner{bucket::OwnerNumber(1), environment_.image.cluster_id(),
                             environment_.image.history().quorum};
   CO_ASSIGN_OR_RETURN(const auto present, co_await bucket::FindOwner(client()));
-  CO_ASSIGN_OR_RETURN(const auto backup, co_await tier::LoadMetadataBackup(client()));
+  CO_ASSIGN_OR_RETURN(const auto backup, co_await bucket::LoadMetadataBackup(client()));
   // An earlier attempt of this request may have claimed the bucket.
   if (backup || (present && *present != owner)) {
     co_return MakeError(
-        v1::POLICY_VIOLATION,
-        absl::StrCat("the bucket has been used by ",
-                     present && present->cluster == owner.cluster ? "this cluster before"
-                                                                  : "another cluster",
-                     ". Choose another prefix, or restore its contents into a new cluster with "
-                     "'conclave bucket restore'"));
+        v1::POLICY_VIOLATION, "the bucket has been used by ",
+        present && present->cluster == owner.cluster ? "this cluster before" : "another cluster",
+        ". Choose another prefix, or restore its contents into a new cluster with "
+        "'conclave bucket restore'");
   }
   CO_RETURN_IF_ERROR(co_await ProbeOnAllBrokers(url, /*may_write=*/true));
   if (!present) CO_RETURN_IF_ERROR(co_await bucket::ClaimBucket(client(), owner));
@@ -114,7 +112,7 @@ Future<absl::StatusOr<int32_t>> BucketSetup::ClaimUnused(std::string url) {
 
 Future<absl::StatusOr<int32_t>> BucketSetup::ClaimForRestore(std::string url, bool is_rehearsal) {
   CO_ASSIGN_OR_RETURN(const auto present, co_await bucket::FindOwner(client()));
-  CO_ASSIGN_OR_RETURN(const auto backup, co_await tier::LoadMetadataBackup(client()));
+  CO_ASSIGN_OR_RETURN(const auto backup, co_await bucket::LoadMetadataBackup(client()));
   if (!present || !backup) co_return NoBackup();
   CO_RETURN_IF_ERROR(co_await ProbeOnAllBrokers(url, !is_rehearsal));
   bucket::Owner owner{present->number, environment_.image.cluster_id(),

@@ -9,8 +9,8 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "broker/server/bucket/bucket_reports.h"
-#include "broker/server/bucket/bucket_session.h"
+#include "broker/server/bucket/bucket_client_set.h"
+#include "broker/server/bucket/bucket_reporter.h"
 #include "common/base/executor/executor.h"
 #include "common/base/executor/future.h"
 #include "common/base/random/random.h"
@@ -30,14 +30,15 @@ class BucketSetup {
  public:
   struct Environment {
     BrokerId self;
-    // The present metadata.
+    // The current metadata.
     const MetadataImage& image;
-    BucketReports& reports;
+    BucketReporter& reports;
     Transport& transport;
     Executor& executor;
-    // See BucketSession::Open().
-    std::function<absl::StatusOr<std::shared_ptr<BucketSession>>(const std::string& url,
-                                                                 bool is_new)>
+    // Connects to the bucket at `url`. With `is_new`, it first creates the directory of a file://
+    // bucket.
+    std::function<absl::StatusOr<std::shared_ptr<BucketClientSet>>(const std::string& url,
+                                                                   bool is_new)>
         open;
   };
 
@@ -46,22 +47,23 @@ class BucketSetup {
 
   Future<absl::StatusOr<v1::SetBucketResponse>> Set(v1::SetBucketRequest request);
   Future<absl::StatusOr<v1::ProbeBucketResponse>> Probe(v1::ProbeBucketRequest request);
-  // Opens the session of this request, which this object owns. Call it at most once.
-  absl::StatusOr<BucketSession*> Open(const std::string& url, bool is_new = false);
+  // Opens the bucket clients for this request. This object owns the result. Call it at most once.
+  absl::StatusOr<BucketClientSet*> Open(const std::string& url, bool is_new = false);
 
  private:
   bucket::BucketClient& client() { return session_->uploads(); }
   std::string NewProbeName();
   absl::Status CheckCluster(const v1::SetBucketRequest& request) const;
-  // Lets all active brokers try the bucket.
+  // Asks each active broker to check that it can access the bucket.
   Future<absl::Status> ProbeOnAllBrokers(std::string url, bool may_write);
-  // Both return the number of the bucket's owner afterwards.
+  // ClaimUnused() and ClaimForRestore() make this cluster the owner of the bucket. They return the
+  // owner number, which is the epoch of the ownership.
   Future<absl::StatusOr<int32_t>> ClaimUnused(std::string url);
   Future<absl::StatusOr<int32_t>> ClaimForRestore(std::string url, bool is_rehearsal);
 
   Environment environment_;
   Random random_;
-  std::shared_ptr<BucketSession> session_;
+  std::shared_ptr<BucketClientSet> session_;
 };
 
 }  // namespace conclave::broker

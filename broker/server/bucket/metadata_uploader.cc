@@ -2,12 +2,12 @@
 
 #include <utility>
 
-#include "broker/server/bucket/tier_writers.h"
-#include "broker/server/bucket/upload_lag.h"
-#include "broker/tier/metadata_backups.h"
+#include "broker/bucket/metadata_backups.h"
+#include "broker/server/bucket/tier_writer_registry.h"
+#include "broker/server/bucket/upload_lag_tracker.h"
 #include "common/base/clock/clock.h"
 #include "common/base/error/coroutine_macros.h"
-#include "common/data/tier/metadata_backup.h"
+#include "common/data/bucket/metadata_backup.h"
 #include "conclave/v1/tier_records.pb.h"
 
 namespace conclave::broker {
@@ -28,7 +28,7 @@ Future<absl::Status> MetadataUploader::Update(Duration interval) {
     stored_.clear();
     backup.set_written_unix_ms(clock.WallNow().unix_millis());
     CO_RETURN_IF_ERROR(
-        co_await tier::StoreMetadataBackup(client_, OwnerIn(image_), index, backup, random_));
+        co_await bucket::StoreMetadataBackup(client_, OwnerIn(image_), index, backup, random_));
     purged_topics_.clear();
     for (const std::string& id : backup.topics_to_purge())
       purged_topics_.insert(*TopicId::FromBytes(id));

@@ -18,13 +18,13 @@
 namespace conclave::broker {
 
 // Keeps a backup of the metadata in the bucket. It uploads only if the backup would differ from the
-// last one, or for a flush.
+// previous backup, or if an immediate upload (a flush) was requested.
 //
 // Not thread-safe; use it on the executor of `client`. The references must outlive it, and it must
 // outlive its futures.
 class MetadataUploader {
  public:
-  // `image` is the present metadata.
+  // `image` is the current metadata.
   MetadataUploader(const MetadataImage& image, bucket::BucketClient& client, Random random)
       : image_(image), client_(client), random_(random) {}
 
@@ -40,13 +40,14 @@ class MetadataUploader {
   const MetadataImage& image_;
   bucket::BucketClient& client_;
   Random random_;
-  // The bytes of the last stored backup without its time, and what the metadata said at that time.
+  // The last uploaded backup, serialized without its timestamp.
   std::string stored_;
   std::set<TopicId> purged_topics_;
   int64_t flushes_ = -1;
   LogIndex compared_index_;
   MonotonicTime next_comparison_;
-  // Set while the bucket is known to lack changes.
+  // The time since which metadata changes have waited for their upload; nullopt if no change is
+  // known to wait.
   std::optional<MonotonicTime> waiting_since_;
 };
 

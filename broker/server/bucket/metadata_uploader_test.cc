@@ -3,8 +3,8 @@
 #include <cstdint>
 
 #include "absl/status/status.h"
-#include "broker/server/bucket/tier_writers.h"
-#include "broker/tier/metadata_backups.h"
+#include "broker/bucket/metadata_backups.h"
+#include "broker/server/bucket/tier_writer_registry.h"
 #include "common/base/error/error.h"
 #include "common/base/random/random.h"
 #include "common/base/types/ids.h"
@@ -55,7 +55,7 @@ class MetadataUploaderTest : public testing::Test {
   }
   absl::Status Update() { return world_.Wait(uploader_.Update(kInterval)); }
   int64_t StoredProducerId() {
-    return world_.Wait(tier::LoadMetadataBackup(world_.client)).value()->next_producer_id();
+    return world_.Wait(bucket::LoadMetadataBackup(world_.client)).value()->next_producer_id();
   }
 
   bucket::BucketWorld world_;

@@ -3,8 +3,7 @@
 #include <algorithm>
 
 #include "absl/status/status.h"
-#include "absl/strings/str_cat.h"
-#include "broker/tier/manifest.h"
+#include "broker/bucket/manifest.h"
 #include "common/base/error/coroutine_macros.h"
 #include "common/base/error/error.h"
 #include "common/data/record/batch_header.h"
@@ -17,27 +16,26 @@ namespace {
 absl::Status AsReadError(const absl::Status& status) {
   return MakeError(
       v1::STORAGE_ERROR,
-      absl::StrCat("the records are in the bucket, and the broker cannot read them now: ",
-                   status.message()));
+      "the records are in the bucket, and the broker cannot read them now: ", status.message());
 }
 
-Future<tier::TierReader::Found> Search(const tier::TierReader reader, Offset start,
-                                       v1::ListOffsetsPartition asked) {
+Future<bucket::TierReader::Found> Search(const bucket::TierReader reader, Offset start,
+                                         v1::ListOffsetsPartition asked) {
   if (asked.spec() == v1::OFFSET_SPEC_MAX_TIMESTAMP) co_return co_await reader.FindMaxTimestamp();
   if (asked.spec() != v1::OFFSET_SPEC_BATCH)
     co_return co_await reader.FindTimestamp(asked.timestamp_ms());
   CO_ASSIGN_OR_RETURN(
-      const tier::TierRead found,
+      const bucket::TierRead found,
       co_await reader.Read(std::max(start, Offset(asked.offset())), /*max_bytes=*/1));
   co_return StartOfFirstBatch(found.read.batches);
 }
 
-Future<absl::StatusOr<tier::TierRead>> ReadWith(const tier::TierReader reader, Offset from,
-                                                size_t max_bytes) {
+Future<absl::StatusOr<bucket::TierRead>> ReadWith(const bucket::TierReader reader, Offset from,
+                                                  size_t max_bytes) {
   co_return co_await reader.Read(from, max_bytes);
 }
 
-Future<absl::StatusOr<std::set<ProducerId>>> CutCommitsIn(const tier::Manifest manifest) {
+Future<absl::StatusOr<std::set<ProducerId>>> CutCommitsIn(const bucket::Manifest manifest) {
   CO_ASSIGN_OR_RETURN(const auto root, co_await manifest.Root());
   std::set<ProducerId> producers;
   for (const v1::TierCutTransaction& cut : root->cut_transactions()) {
@@ -48,28 +46,28 @@ Future<absl::StatusOr<std::set<ProducerId>>> CutCommitsIn(const tier::Manifest m
 
 }  // namespace
 
-Future<absl::StatusOr<tier::TierRead>> ReadTier(BucketService& bucket, Executor& caller,
-                                                uint64_t bucket_id, PartitionId id,
-                                                v1::TierPointer pointer, Offset from,
-                                                size_t max_bytes) {
-  auto read = co_await bucket.Call<absl::StatusOr<tier::TierRead>>(
+Future<absl::StatusOr<bucket::TierRead>> ReadTier(BucketService& bucket, Executor& caller,
+                                                  uint64_t bucket_id, PartitionId id,
+                                                  v1::TierPointer pointer, Offset from,
+                                                  size_t max_bytes) {
+  auto read = co_await bucket.Call<absl::StatusOr<bucket::TierRead>>(
       caller, bucket_id, BucketService::Kind::kRead,
       [id, pointer, from, max_bytes](BucketService::Opened& opened) {
-        return ReadWith(tier::TierReader({opened.session->read_cache(), id, pointer}), from,
+        return ReadWith(bucket::TierReader({opened.session->read_cache(), id, pointer}), from,
                         max_bytes);
       });
   if (!read.ok()) co_return AsReadError(read.status());
   co_return read;
 }
 
-Future<tier::TierReader::Found> SearchTier(BucketService& bucket, Executor& caller,
-                                           uint64_t bucket_id, PartitionId id,
-                                           v1::TierPointer pointer,
-                                           v1::ListOffsetsPartition asked) {
-  auto found = co_await bucket.Call<tier::TierReader::Found>(
+Future<bucket::TierReader::Found> SearchTier(BucketService& bucket, Executor& caller,
+                                             uint64_t bucket_id, PartitionId id,
+                                             v1::TierPointer pointer,
+                                             v1::ListOffsetsPartition asked) {
+  auto found = co_await bucket.Call<bucket::TierReader::Found>(
       caller, bucket_id, BucketService::Kind::kRead,
       [id, pointer, asked](BucketService::Opened& opened) {
-        return Search(tier::TierReader({opened.session->read_cache(), id, pointer}),
+        return Search(bucket::TierReader({opened.session->read_cache(), id, pointer}),
                       Offset(pointer.log_start()), asked);
       });
   if (!found.ok()) co_return AsReadError(found.status());
@@ -81,7 +79,7 @@ Future<absl::StatusOr<std::set<ProducerId>>> ReadCutCommits(BucketService& bucke
                                                             v1::TierPointer pointer) {
   auto found = co_await bucket.Call<absl::StatusOr<std::set<ProducerId>>>(
       caller, bucket_id, BucketService::Kind::kRead, [id, pointer](BucketService::Opened& opened) {
-        return CutCommitsIn(tier::Manifest(opened.session->read_cache(), id, pointer));
+        return CutCommitsIn(bucket::Manifest(opened.session->read_cache(), id, pointer));
       });
   if (!found.ok()) co_return AsReadError(found.status());
   co_return found;

@@ -7,9 +7,9 @@
 #include <set>
 
 #include "absl/status/statusor.h"
+#include "broker/bucket/tier_reader.h"
 #include "broker/log/segments/timestamp_search.h"
 #include "broker/server/bucket/bucket_service.h"
-#include "broker/tier/tier_reader.h"
 #include "common/base/buffer/buffer.h"
 #include "common/base/executor/executor.h"
 #include "common/base/executor/future.h"
@@ -20,23 +20,25 @@
 
 namespace conclave::broker {
 
-// These functions read a tier for a shard, which runs on `caller`. Every error has the code
-// STORAGE_ERROR, so that clients retry and never reset their offsets. `bucket` must outlive the
-// future.
+// These functions read a partition's records in the bucket (its tier) for a shard, which runs on
+// `caller`. Every error has the code STORAGE_ERROR, so that clients retry and never reset their
+// offsets. `bucket` must outlive the future.
 
-// See TierReader::Read().
-Future<absl::StatusOr<tier::TierRead>> ReadTier(BucketService& bucket, Executor& caller,
-                                                uint64_t bucket_id, PartitionId id,
-                                                v1::TierPointer pointer, Offset from,
-                                                size_t max_bytes);
+// Reads whole batches from the bucket, starting with the batch that contains `from`. Returns at
+// most `max_bytes`, but at least one batch.
+Future<absl::StatusOr<bucket::TierRead>> ReadTier(BucketService& bucket, Executor& caller,
+                                                  uint64_t bucket_id, PartitionId id,
+                                                  v1::TierPointer pointer, Offset from,
+                                                  size_t max_bytes);
 
-// Answers a lookup by time, of the greatest timestamp, or of a batch.
-Future<tier::TierReader::Found> SearchTier(BucketService& bucket, Executor& caller,
-                                           uint64_t bucket_id, PartitionId id,
-                                           v1::TierPointer pointer, v1::ListOffsetsPartition asked);
+// Answers a ListOffsets lookup from the bucket: for a timestamp, the maximum timestamp, or a batch.
+Future<bucket::TierReader::Found> SearchTier(BucketService& bucket, Executor& caller,
+                                             uint64_t bucket_id, PartitionId id,
+                                             v1::TierPointer pointer,
+                                             v1::ListOffsetsPartition asked);
 
-// Returns the producers whose transactions have records in the tier, and have committed after its
-// end.
+// Returns the producers whose transactions have records in the bucket, but a commit marker after
+// the last uploaded offset.
 Future<absl::StatusOr<std::set<ProducerId>>> ReadCutCommits(BucketService& bucket, Executor& caller,
                                                             uint64_t bucket_id, PartitionId id,
                                                             v1::TierPointer pointer);

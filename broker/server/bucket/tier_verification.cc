@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "broker/tier/manifest.h"
-#include "broker/tier/metadata_backups.h"
-#include "broker/tier/tier_reader.h"
+#include "broker/bucket/manifest.h"
+#include "broker/bucket/metadata_backups.h"
+#include "broker/bucket/tier_reader.h"
 #include "common/base/bytes/utf8.h"
 #include "common/base/clock/clock.h"
 #include "common/base/error/coroutine_macros.h"
@@ -25,9 +25,9 @@ constexpr int kMaxProblemsPerResponse = 100;
 
 // Checks the chunk at `offset`, and returns the offset after it. After a problem, it skips the
 // object.
-Future<Offset> VerifyChunk(const tier::Manifest& manifest, const std::string& name, Offset offset,
+Future<Offset> VerifyChunk(const bucket::Manifest& manifest, const std::string& name, Offset offset,
                            v1::VerifyBucketResponse& response) {
-  const tier::TierReader reader(manifest);
+  const bucket::TierReader reader(manifest);
   const auto read = co_await reader.Read(offset, SIZE_MAX);
   if (read.ok()) {
     response.set_bytes(response.bytes() + read->read.batches.size());
@@ -43,9 +43,9 @@ Future<Offset> VerifyChunk(const tier::Manifest& manifest, const std::string& na
 
 }  // namespace
 
-Future<absl::StatusOr<v1::VerifyBucketResponse>> VerifyTiers(MetadataImage image,
-                                                             absl::StatusOr<BucketSession*> session,
-                                                             v1::VerifyBucketRequest request) {
+Future<absl::StatusOr<v1::VerifyBucketResponse>> VerifyTiers(
+    MetadataImage image, absl::StatusOr<BucketClientSet*> session,
+    v1::VerifyBucketRequest request) {
   CO_RETURN_IF_ERROR(session.status());
   const Clock& clock = (*session)->reads().executor().clock();
   const MonotonicTime deadline = clock.Now() + kVerificationTime;
@@ -57,13 +57,14 @@ Future<absl::StatusOr<v1::VerifyBucketResponse>> VerifyTiers(MetadataImage image
   });
   v1::VerifyBucketResponse response;
   if (!request.has_position()) {
-    const auto backup = co_await tier::LoadMetadataBackup((*session)->reads());
+    const auto backup = co_await bucket::LoadMetadataBackup((*session)->reads());
     if (!backup.ok())
       response.add_problems(ToValidUtf8(absl::StrCat("the metadata: ", backup.status().message())));
   }
   for (const PartitionId& id : partitions) {
-    const tier::Manifest manifest((*session)->read_cache(), id, image.bucket().PointerOf(id));
-    const std::string name = absl::StrCat(image.FindTopic(id.topic)->name, "-", id.index.value());
+    const bucket::Manifest manifest((*session)->read_cache(), id, image.bucket().PointerOf(id));
+    const std::string name =
+        absl::StrCat(image.FindTopicIncludingDeleted(id.topic)->name, "-", id.index.value());
     Offset offset(
         std::max(manifest.pointer().log_start(), id == first ? request.position().offset() : 0));
     while (offset.value() < manifest.pointer().end()) {

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "broker/partition/reads/read_budget.h"
+#include "broker/partition/reads/read_memory_limiter.h"
 #include "broker/partition/reads/read_scheduler.h"
 #include "broker/server/fetch/fetch_context.h"
 #include "broker/server/fetch/fetch_cursor.h"
@@ -23,8 +23,9 @@
 namespace conclave::broker {
 
 // Collects the records for the responses to one fetch request. It looks at each partition once, and
-// after that only at partitions that have changed. The partitions take turns if a response is full.
-// It works in bounded steps, and never waits for the disk (docs/decisions/0045-reads.md).
+// after that only at partitions that have changed. If responses are full, it serves the partitions
+// in round-robin order. It works in bounded steps, and never waits for the disk
+// (docs/decisions/0045-reads.md).
 //
 // Not thread-safe; use it on the shard's executor.
 class FetchCollector : private FetchCursor::Owner {
@@ -36,12 +37,14 @@ class FetchCollector : private FetchCursor::Owner {
                  size_t first, std::function<void()> on_work);
   ~FetchCollector() override;
 
-  // Does a bounded amount of work. If more is left, `on_work` is called in a later task.
+  // Reads a limited amount of records for the next response. If work is left, `on_work` is called
+  // in a later task.
   void Step();
   // Calls `on_work` in a later task if there is work.
   void ScheduleStep();
-  // Call this instead of Step() while the client has not yet received the last response. It
-  // continues only a fetch that reads old records, and only if there is enough memory.
+  // Prefetches records for the next response. Call this instead of Step() while the client has not
+  // yet received the last response. It continues only a fetch that reads old records, and only if
+  // there is enough memory.
   void ReadAhead();
   // Makes the following reads check every partition again, and not only those that have changed.
   void CheckAllAgain();
@@ -78,15 +81,15 @@ class FetchCollector : private FetchCursor::Owner {
 
   // --- For a session, whose client sets the partitions and their offsets between the responses
 
-  // Like Take(), but only the first batch may exceed a limit of the request (KIP-74), and all
-  // partitions return to their requested offsets. Without `all`, the response also gets the
-  // partitions whose high watermark or log start offset has changed. `all` is not allowed after
-  // Remove().
+  // Moves the collected records to `response`, and resets all partitions to their requested
+  // offsets. Only the first batch may exceed a size limit of the request (KIP-74). Without `all`,
+  // the response also gets the partitions whose high watermark or log start offset has changed.
+  // `all` is not allowed after Remove().
   void TakeAndRewind(bool all, fetch_methods::FetchResponse& response);
   // Starts to collect the next response.
   void Resume(int32_t max_bytes);
-  // Adds a partition, and returns its index for Seek() and Remove(). Call these three only before
-  // the first Step() for a response.
+  // Adds a partition, and returns its index for Seek() and Remove(). Call Add(), Seek() and
+  // Remove() only before the first Step() for a response.
   size_t Add(v1::FetchPartition asked);
   void Seek(size_t index, v1::FetchPartition asked);
   void Remove(size_t index);
@@ -99,7 +102,8 @@ class FetchCollector : private FetchCursor::Owner {
     bool has_result = false;
     bool is_ignored = false;
     bool is_checked = false;
-    // The high watermark and the log start offset that a session has last been sent.
+    // The high watermark and the log start offset that were last sent to the client of a fetch
+    // session.
     std::pair<int64_t, int64_t> reported = {-1, -1};
   };
 
@@ -108,7 +112,7 @@ class FetchCollector : private FetchCursor::Owner {
   void CallOwner();
 
   void MarkChanged(size_t index);
-  // Runs `change` on a cursor, and updates the sums and lists.
+  // Runs `change` on a cursor, and updates the collector's byte counts and lists of partitions.
   template <class Change>
   void Update(FetchCursor& cursor, Change change);
   void FinishFileReads();
@@ -116,9 +120,9 @@ class FetchCollector : private FetchCursor::Owner {
   void ReadChangedPartitions();
   void ReleaseUnusedShare();
   void Rewind(size_t index);
-  // Rewinds the partitions whose records would exceed a limit.
+  // Discards the collected records of partitions that would exceed a size limit of the request.
   void DiscardExcess();
-  // Returns the partitions for a response, and starts a new list.
+  // Returns the indexes of the partitions to include in the response, and clears `with_result_`.
   std::vector<size_t> TakeIndexes(bool all);
   void FinishResponse();
   // How many more bytes the next response can take, and how many of them may come from files. Reads
@@ -132,21 +136,23 @@ class FetchCollector : private FetchCursor::Owner {
   size_t max_bytes_;
   size_t wanted_bytes_ = SIZE_MAX;
   const std::function<void()> on_work_;
-  // These two have the order of the request. The cursor of a removed partition is nullptr. Its
-  // index is in `unused_`, and may still be in the other lists.
+  // `cursors_` and `flags_` have the order of the request. The cursor of a removed partition is
+  // nullptr. Its index is in `unused_`, and may still be in the other lists.
   std::vector<std::unique_ptr<FetchCursor>> cursors_;
   std::vector<Flags> flags_;
   std::vector<size_t> unused_;
 
-  // Indexes of partitions: those that may have new records, those whose records are not in memory,
-  // those with a read in progress, and those with records or an error for the next response.
+  // The indexes of the partitions that may have new records.
   std::deque<size_t> changed_;
+  // The indexes of the partitions whose next records are not in memory.
   std::deque<size_t> need_files_;
+  // The indexes of the partitions with a read in progress.
   std::vector<size_t> reading_;
+  // The indexes of the partitions with records or an error for the next response.
   std::vector<size_t> with_result_;
-  // Those that have changed since IgnoreNewRecords(), and those that were checked since the last
-  // call of TakeAndRewind().
+  // The indexes of the partitions that have changed since IgnoreNewRecords().
   std::vector<size_t> ignored_;
+  // The indexes of the partitions that were checked since the last TakeAndRewind().
   std::vector<size_t> checked_;
 
   size_t bytes_ = 0;
@@ -155,8 +161,8 @@ class FetchCollector : private FetchCursor::Owner {
   size_t bytes_being_read_ = 0;
   bool has_error_ = false;
   bool ignores_new_records_ = false;
-  // Exists while the fetch reads from files.
-  std::optional<ReadBudget::Share> share_;
+  // This fetch's share of the memory for disk reads. It is set while the fetch reads from files.
+  std::optional<ReadMemoryLimiter::Share> share_;
   std::optional<TimerId> step_timer_;
 };
 

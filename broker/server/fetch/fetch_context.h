@@ -6,9 +6,9 @@
 #include <optional>
 
 #include "absl/status/statusor.h"
-#include "broker/partition/reads/read_budget.h"
+#include "broker/partition/reads/read_memory_limiter.h"
 #include "broker/partition/reads/read_scheduler.h"
-#include "broker/partition/replica/partition_states.h"
+#include "broker/partition/replica/local_partition_registry.h"
 #include "broker/partition/replica/replica.h"
 #include "broker/server/bucket/bucket_service.h"
 #include "broker/server/fetch/fetch_mode.h"
@@ -32,23 +32,25 @@ struct FetchContext {
   // client has sent is the current one. Errors: those of FindLeader() and CheckEpoch().
   std::function<absl::StatusOr<const Replica*>(const PartitionName&, std::optional<int32_t> epoch)>
       find_leader;
-  const PartitionStates& partitions;
+  const LocalPartitionRegistry& partitions;
   ReadScheduler& reads;
-  ReadBudget& budget;
+  ReadMemoryLimiter& budget;
   // The shard's executor.
   Executor& executor;
-  // Used instead of `find_leader` for a client that has a rack; see ReplicaSelector::Select().
+  // Chooses the leader or follower that serves a client with a rack. It replaces `find_leader` for
+  // such clients; see ReplicaSelector::Select().
   std::function<absl::StatusOr<FetchSource>(const v1::FetchPartition&, const FetchMode&)>
       find_source = nullptr;
   std::function<void(const FetchMode&, size_t bytes)> count_sent = [](const FetchMode&, size_t) {};
-  // False for the web console, whose reads must not change the traffic that it shows.
+  // True if the fetched bytes count in the traffic metrics. It is false for the web console, whose
+  // reads must not change the traffic that it shows.
   bool counts_as_consumed = true;
-  // The service reads the records that are only in the bucket. The function returns the id of that
-  // bucket.
+  // Reads the records that are only in the bucket.
   BucketService* bucket = nullptr;
+  // Returns the id of the cluster's current bucket.
   std::function<uint64_t()> bucket_id = nullptr;
 
-  // Calls `find_leader` for a part of a request, such as a v1::FetchPartition.
+  // Returns the leader replica for one partition of a request, such as a v1::FetchPartition.
   template <class Asked>
   absl::StatusOr<const Replica*> LeaderFor(const Asked& asked) const {
     return find_leader(

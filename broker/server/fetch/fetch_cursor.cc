@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "absl/status/status.h"
-#include "absl/strings/str_cat.h"
 #include "broker/log/log_reader.h"
 #include "broker/server/services/request_limits.h"
 #include "common/base/error/error.h"
@@ -24,14 +23,12 @@ absl::Status CheckRange(const Replica& replica, Offset position) {
   if (position >= start && position <= end) return absl::OkStatus();
   // OFFSET_OUT_OF_RANGE would reset the consumer's position, although the leader may have it.
   if (replica.leader() == nullptr) {
-    return MakeError(v1::NOT_LEADER_OR_FOLLOWER,
-                     absl::StrCat(replica.name(), ": this follower does not have offset ",
-                                  position.value(), "; ask the leader"));
+    return MakeError(v1::NOT_LEADER_OR_FOLLOWER, replica.name(),
+                     ": this follower does not have offset ", position.value(), "; ask the leader");
   }
-  return MakeError(v1::OFFSET_OUT_OF_RANGE,
-                   absl::StrCat(replica.name(), ": offset ", position.value(),
-                                " is outside of the log, which has the offsets ", start.value(),
-                                " to ", end.value()));
+  return MakeError(v1::OFFSET_OUT_OF_RANGE, replica.name(), ": offset ", position.value(),
+                   " is outside of the log, which has the offsets ", start.value(), " to ",
+                   end.value());
 }
 
 // Returns the batches of a read in the form that the client has asked for. Thread-safe.
@@ -79,12 +76,13 @@ void FetchCursor::Watch(const Replica& replica) {
   Unwatch();
   id_ = replica.id();
   incarnation_ = replica.incarnation();
-  watch_ = replica.Watch(this);
+  watch_ = replica.watchers().Add(this);
 }
 
 void FetchCursor::Unwatch() {
   if (incarnation_ == 0) return;
-  if (const Replica* replica = context_.partitions.FindReplica(id_)) replica->Unwatch(watch_);
+  if (const Replica* replica = context_.partitions.FindReplica(id_))
+    replica->watchers().Remove(watch_);
 }
 
 void FetchCursor::DiscardCollected() {
@@ -113,9 +111,8 @@ absl::StatusOr<const Replica*> FetchCursor::FindSource() {
   ASSIGN_OR_RETURN(const FetchSource source, context_.find_source(asked_, mode_));
   preferred_ = source.preferred;
   if (preferred_ == kNoBroker) return source.replica;
-  return MakeError(v1::NOT_LEADER_OR_FOLLOWER,
-                   absl::StrCat(source.replica->name(), ": fetch from broker ", preferred_.value(),
-                                ", which is in the rack of the client"));
+  return MakeError(v1::NOT_LEADER_OR_FOLLOWER, source.replica->name(), ": fetch from broker ",
+                   preferred_.value(), ", which is in the rack of the client");
 }
 
 Offset FetchCursor::LimitIn(const Replica& replica) const {
@@ -262,7 +259,7 @@ absl::Status FetchCursor::AddTo(fetch_methods::FetchResponse& response) {
   result.set_partition(asked_.partition());
   const Replica* replica = CheckPartition();
   if (replica != nullptr) {
-    if (context_.counts_as_consumed) replica->CountSent(collected_.bytes);
+    if (context_.counts_as_consumed) replica->traffic().CountSent(collected_.bytes);
     context_.count_sent(mode_, collected_.bytes);
   }
   if (preferred_ != kNoBroker) result.set_preferred_replica(preferred_.value());

@@ -30,7 +30,7 @@ namespace conclave::broker {
 // Not thread-safe; use it on the shard's executor.
 class FetchCursor : private ReplicaWatcher {
  public:
-  // What the cursors of one fetch share.
+  // Receives the events of all cursors of one fetch.
   class Owner {
    public:
     virtual ~Owner() = default;
@@ -48,13 +48,14 @@ class FetchCursor : private ReplicaWatcher {
   FetchCursor& operator=(const FetchCursor&) = delete;
 
   size_t index() const { return index_; }
-  // The part of the next response that has been read.
+  // Returns the records of this partition that have been read for the next response.
   const PartitionRead& collected() const { return collected_; }
   // Returns true if the next response should contain the partition: it has batches or an error.
   bool HasResult() const {
     return collected_.bytes > 0 || !collected_.error.ok() || !collected_.last_empty_batch.empty();
   }
-  // Returns true, once, if the last read has only skipped empty batches. Another must follow.
+  // Returns true, once, if the last read has only skipped empty batches. The caller must then read
+  // again.
   bool TakeHasSkipped() { return std::exchange(has_skipped_, false); }
   // The limit of the partition for one response, in bytes.
   size_t limit() const;
@@ -69,9 +70,9 @@ class FetchCursor : private ReplicaWatcher {
   // Replaces the request by another one for the same partition, and goes to its offset.
   void Seek(v1::FetchPartition asked);
 
-  // Checks the partition, and reads up to `max_bytes` of new records if they are in memory. Returns
-  // false if a worker must do the read, because the records are not in memory or are slow to
-  // decode.
+  // Checks that the client may read the partition, and reads up to `max_bytes` of new records if
+  // they are in memory. Returns false if an I/O thread must do the read, because the records are
+  // not in memory or are slow to decode.
   bool ReadFromMemory(size_t max_bytes);
   // Starts to read up to `max_bytes` from the files or the bucket, unless there is an error or
   // nothing to read.
@@ -86,8 +87,8 @@ class FetchCursor : private ReplicaWatcher {
   // or because the log has changed meanwhile.
   bool FinishFileRead(size_t room);
 
-  // Checks the partition once more, and moves the collected records or the error to `response`.
-  // Returns an error if the partition cannot be read any further.
+  // Checks again that the client may read the partition, and moves the collected records or the
+  // error to `response`. Returns an error if the partition cannot be read any further.
   absl::Status AddTo(fetch_methods::FetchResponse& response);
 
  private:
@@ -111,7 +112,8 @@ class FetchCursor : private ReplicaWatcher {
     return collected_.next_offset < replica.reader().local_start();
   }
   void StartTierRead(const ReadClient& client, const Replica& replica, size_t max_bytes);
-  // Removes a late read that is done, and adds its error. Returns true if another read may start.
+  // Cleans up a slow read from the bucket (`late_read_`) if it has finished. Adds any error of that
+  // read to the response. Returns true if another read may start.
   bool FinishLateRead(const Replica& replica);
   // Returns the result of the finished read; nullopt if it must be discarded.
   std::optional<absl::StatusOr<PartitionRead>> TakeRead(const Replica& replica);
@@ -127,25 +129,29 @@ class FetchCursor : private ReplicaWatcher {
   // The offset at which the next response begins.
   Offset position_;
   PartitionRead collected_;
-  // The broker to which the last check has redirected the client.
+  // The broker to which FindSource() has last redirected the client (the preferred read replica).
   BrokerId preferred_ = kNoBroker;
   // True if the next response can take no more records of this partition.
   bool is_full_ = false;
   bool has_skipped_ = false;
   std::unique_ptr<FileRead<PartitionRead>> file_read_;
-  // The fetch waits for `tier_read_` as for a file. It does not wait for `late_read_`.
+  // A running read from the bucket, for which the response waits.
   std::unique_ptr<TierFetch> tier_read_;
+  // A read from the bucket that has exceeded the timeout TierFetch::kPatience. The response does
+  // not wait for it.
   std::unique_ptr<TierFetch> late_read_;
-  // True if a late read has brought the next records into the broker's cache.
+  // True if a slow read from the bucket (`late_read_`) has brought the next records into the
+  // broker's cache.
   bool is_cached_ = false;
   size_t file_read_bytes_ = 0;
   Offset file_read_limit_;
 
-  // The watched replica, and the leader epoch in which the collected records were read. The
-  // incarnation is 0 before the first check.
+  // The partition of the watched replica.
   PartitionId id_;
+  // The incarnation of the watched replica; 0 before the first CheckPartition().
   uint64_t incarnation_ = 0;
   uint64_t watch_ = 0;
+  // The leader epoch in which the collected records were read.
   LeaderEpoch epoch_;
 };
 

@@ -13,7 +13,7 @@ namespace conclave::broker {
 struct FetchMode {
   bool decode = false;
   bool read_committed = false;
-  // All partitions of a request share the text. nullptr if the client has no rack.
+  // The client's rack; nullptr if it has none. All partitions of a request share this string.
   std::shared_ptr<const std::string> client_rack = nullptr;
   bool accepts_redirect = false;
   bool kafka_rules = false;

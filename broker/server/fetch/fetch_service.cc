@@ -5,7 +5,6 @@
 #include <optional>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "broker/server/services/partition_lookup.h"
 #include "broker/server/services/request_limits.h"
 #include "common/base/error/error.h"
@@ -17,8 +16,8 @@ namespace conclave::broker {
 
 using fetch_methods::FetchResponse;
 
-FetchService::FetchService(ReplicaSet& replicas, BucketService& bucket, Executor& executor,
-                           std::shared_ptr<ReadBudget> budget)
+FetchService::FetchService(ReplicaManager& replicas, BucketService& bucket, Executor& executor,
+                           std::shared_ptr<ReadMemoryLimiter> budget)
     : replicas_(replicas),
       bucket_(bucket),
       executor_(executor),
@@ -103,16 +102,16 @@ void FetchService::AddMethods(MethodTable& table) {
       [this, budget = table.gate().session_memory()](std::unique_ptr<FetchSession::Stream> stream) {
         Start(sessions_, ContextOf(stream->context()), std::move(stream), budget);
       });
-  table.Unary(fetch_methods::kListOffsets, executor,
-              [this](v1::ListOffsetsRequest request, RequestContext caller,
-                     Responder<v1::ListOffsetsResponse> respond) {
-                if (request.partitions_size() > kMostPartitionsPerRequest) {
-                  return respond(MakeError(v1::INVALID_REQUEST,
-                                           absl::StrCat("a request for offsets can name at most ",
-                                                        kMostPartitionsPerRequest, " partitions")));
-                }
-                Start(listings_, ContextOf(caller), std::move(request), caller, std::move(respond));
-              });
+  table.Unary(
+      fetch_methods::kListOffsets, executor,
+      [this](v1::ListOffsetsRequest request, RequestContext caller,
+             Responder<v1::ListOffsetsResponse> respond) {
+        if (request.partitions_size() > kMostPartitionsPerRequest) {
+          return respond(MakeError(v1::INVALID_REQUEST, "a request for offsets can name at most ",
+                                   kMostPartitionsPerRequest, " partitions"));
+        }
+        Start(listings_, ContextOf(caller), std::move(request), caller, std::move(respond));
+      });
   table.Unary(fetch_methods::kOffsetsForLeaderEpoch, executor,
               [this](const v1::OffsetsForLeaderEpochRequest& request, const RequestContext& caller,
                      Responder<v1::OffsetsForLeaderEpochResponse> respond) {

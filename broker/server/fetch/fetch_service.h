@@ -7,16 +7,16 @@
 #include <optional>
 #include <utility>
 
-#include "broker/partition/reads/read_budget.h"
-#include "broker/partition/replica_set.h"
+#include "broker/partition/reads/read_memory_limiter.h"
+#include "broker/partition/replica_manager.h"
 #include "broker/server/bucket/bucket_service.h"
+#include "broker/server/fetch/delayed_fetch.h"
 #include "broker/server/fetch/fetch_context.h"
+#include "broker/server/fetch/fetch_partition_rotation.h"
 #include "broker/server/fetch/fetch_session.h"
 #include "broker/server/fetch/fetch_stream.h"
-#include "broker/server/fetch/fetch_turns.h"
-#include "broker/server/fetch/offset_listing.h"
+#include "broker/server/fetch/list_offsets_handler.h"
 #include "broker/server/fetch/replica_selector.h"
-#include "broker/server/fetch/waiting_fetch.h"
 #include "common/base/executor/executor.h"
 #include "common/network/rpc/server.h"
 #include "conclave/v1/fetch.pb.h"
@@ -24,13 +24,14 @@
 namespace conclave::broker {
 
 // Sends committed records to consumers, and answers requests for offsets (fetch.proto). It owns the
-// requests in progress: each is a WaitingFetch, a FetchStream, a FetchSession or an OffsetListing.
+// requests in progress: each is a DelayedFetch, a FetchStream, a FetchSession or a
+// ListOffsetsHandler.
 //
 // Not thread-safe; use it on the shard's executor. All references must outlive it.
 class FetchService {
  public:
-  FetchService(ReplicaSet& replicas, BucketService& bucket, Executor& executor,
-               std::shared_ptr<ReadBudget> budget);
+  FetchService(ReplicaManager& replicas, BucketService& bucket, Executor& executor,
+               std::shared_ptr<ReadMemoryLimiter> budget);
 
   void AddMethods(MethodTable& table);
   // Returns a context that finds only the partitions for which the caller has the permission.
@@ -54,17 +55,17 @@ class FetchService {
   static v1::OffsetsForLeaderEpochResponse OffsetsForLeaderEpoch(
       const FetchContext& context, const v1::OffsetsForLeaderEpochRequest& request);
 
-  ReplicaSet& replicas_;
+  ReplicaManager& replicas_;
   BucketService& bucket_;
   Executor& executor_;
-  const std::shared_ptr<ReadBudget> budget_;
+  const std::shared_ptr<ReadMemoryLimiter> budget_;
   ReplicaSelector selector_;
-  FetchTurns turns_;
+  FetchPartitionRotation turns_;
   uint64_t last_number_ = 0;
-  Requests<WaitingFetch> fetches_;
+  Requests<DelayedFetch> fetches_;
   Requests<FetchStream> streams_;
   Requests<FetchSession> sessions_;
-  Requests<OffsetListing> listings_;
+  Requests<ListOffsetsHandler> listings_;
 };
 
 }  // namespace conclave::broker

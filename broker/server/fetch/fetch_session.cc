@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "absl/strings/str_cat.h"
 #include "broker/server/services/request_limits.h"
 #include "common/base/budget/request_weight.h"
 #include "common/base/error/error.h"
@@ -58,8 +57,8 @@ absl::Status FetchSession::Apply(v1::FetchSessionRequest& request) {
     const auto [entry, is_new] =
         indexes_.try_emplace({asked.topic(), asked.topic_id(), asked.partition()});
     if (std::ssize(indexes_) > kMostPartitionsPerRequest) {
-      return MakeError(v1::INVALID_REQUEST, absl::StrCat("a fetch session can have at most ",
-                                                         kMostPartitionsPerRequest, " partitions"));
+      return MakeError(v1::INVALID_REQUEST, "a fetch session can have at most ",
+                       kMostPartitionsPerRequest, " partitions");
     }
     if (is_new) {
       weight_ += WeightInSession(asked);

@@ -14,7 +14,7 @@
 #include "absl/status/status.h"
 #include "broker/server/fetch/fetch_collector.h"
 #include "broker/server/fetch/fetch_context.h"
-#include "broker/server/fetch/fetch_wait.h"
+#include "broker/server/fetch/long_poll_wait.h"
 #include "common/base/budget/fair_budget.h"
 #include "common/network/rpc/client.h"
 #include "common/network/rpc/fetch_payloads.h"
@@ -64,10 +64,10 @@ class FetchSession : private MessageHandler<v1::FetchSessionRequest> {
   std::optional<FetchCollector> collector_;
   // The index of each partition in the collector.
   std::map<Key, size_t> indexes_;
-  // The weight of the partitions in `indexes_`, and of the client's rack.
+  // The estimated memory in bytes for the partitions in `indexes_` and for the client's rack.
   size_t weight_ = 0;
-  // Exists while a request waits for its response.
-  std::optional<FetchWait> wait_;
+  // Decides when the current request is answered. It is set while a request waits for its response.
+  std::optional<LongPollWait> wait_;
   bool is_half_closed_ = false;
   bool has_ended_ = false;
 };

@@ -162,7 +162,7 @@ class KafkaRulesTest : public FetchSessionTest {
   KafkaRulesTest() { Append(0, 1); }
 
   void Store(const Buffer& batch) {
-    ASSERT_TRUE(Find(0)->Append(batch, *ParseBatchHeader(batch, 0)).ok());
+    ASSERT_TRUE(Find(0)->appender().AppendAsLeader(batch, *ParseBatchHeader(batch, 0)).ok());
     world_.Sync(*Find(0));
     Find(0)->ProcessPending();
   }

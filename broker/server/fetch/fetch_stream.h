@@ -9,7 +9,7 @@
 #include "absl/status/status.h"
 #include "broker/server/fetch/fetch_collector.h"
 #include "broker/server/fetch/fetch_context.h"
-#include "broker/server/fetch/message_size.h"
+#include "broker/server/fetch/message_size_tuner.h"
 #include "common/network/rpc/client.h"
 #include "common/network/rpc/fetch_payloads.h"
 #include "common/network/rpc/server_stream.h"
@@ -45,9 +45,9 @@ class FetchStream : private MessageHandler<v1::FetchRequest> {
   const FetchContext& context_;
   const std::unique_ptr<Stream> stream_;
   std::function<void()> on_closed_;
-  // Exists from the request until the end of the stream.
+  // Reads the records to send. It is set from the arrival of the request until the stream ends.
   std::optional<FetchCollector> collector_;
-  std::optional<MessageSize> size_;
+  std::optional<MessageSizeTuner> size_;
   bool has_sent_ = false;
   bool has_ended_ = false;
 };

@@ -108,7 +108,7 @@ TEST_F(FetchStreamTest, ReadsOneMessageAheadOfASlowClientAndDeliversEverythingOn
 }
 
 TEST_F(FetchStreamTest, AmongManyReadersItReadsOnlyItsShareAndNothingAhead) {
-  std::deque<ReadBudget::Share> others;
+  std::deque<ReadMemoryLimiter::Share> others;
   while (budget_.shares() < 99) others.emplace_back(budget_);
   OpenAtFullSize();
   world_.reader.Pause();

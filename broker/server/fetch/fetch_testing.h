@@ -7,7 +7,7 @@
 #include <optional>
 #include <vector>
 
-#include "broker/partition/reads/read_budget.h"
+#include "broker/partition/reads/read_memory_limiter.h"
 #include "broker/partition/testing/partition_world.h"
 #include "broker/server/fetch/fetch_context.h"
 #include "common/base/error/error.h"
@@ -53,7 +53,7 @@ class FetchTest : public testing::Test {
   }
 
   PartitionWorld world_;
-  ReadBudget budget_;
+  ReadMemoryLimiter budget_;
   int lookups_ = 0;
   const FetchContext context_{
       .find_leader = [this](const PartitionName& name,

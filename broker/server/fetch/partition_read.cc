@@ -4,8 +4,7 @@
 #include <string_view>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
-#include "broker/server/fetch/slice_reader.h"
+#include "broker/server/fetch/buffer_batch_reader.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/record/batch_check.h"
@@ -21,16 +20,14 @@ constexpr size_t kMostQuicklyDecodedBytes = size_t{64} << 10;
 
 absl::Status TooLargeToDecode(const std::string& partition, const BatchHeader& header) {
   return MakeError(
-      v1::MESSAGE_TOO_LARGE,
-      absl::StrCat(
-          partition, ": the batch at offsets ", header.base_offset.value(), " to ",
-          header.last_offset().value(), " is larger than ", kMostDecodedBytes,
-          " bytes when it is decompressed, and brokers do not decode larger ones. Fetch "
-          "from offset ",
-          header.base_offset.value(),
-          " without `decode` and decompress the batch in the client, as the client library "
-          "does, or continue at offset ",
-          header.next_offset().value()));
+      v1::MESSAGE_TOO_LARGE, partition, ": the batch at offsets ", header.base_offset.value(),
+      " to ", header.last_offset().value(), " is larger than ", kMostDecodedBytes,
+      " bytes when it is decompressed, and brokers do not decode larger ones. Fetch "
+      "from offset ",
+      header.base_offset.value(),
+      " without `decode` and decompress the batch in the client, as the client library "
+      "does, or continue at offset ",
+      header.next_offset().value());
 }
 
 // Adds the records of `batches` from `position` on to `read`: at most `max_bytes`, but at least one
@@ -105,10 +102,10 @@ PartitionRead BatchesForKafka(const log::LogRead& read, Offset from,
                               const log::AbortedTransactions& aborted) {
   PartitionRead kept;
   kept.next_offset = read.next_offset;
-  SliceReader unread(read.batches);
+  BufferBatchReader unread(read.batches);
   for (size_t left = read.batches.size(); left > 0;) {
     // This run of batches with records ends at an empty batch, or at the end of the read.
-    SliceReader run = unread;
+    BufferBatchReader run = unread;
     size_t run_bytes = 0;
     while (left > 0) {
       const BatchHeader header = unread.SkipBatch();

@@ -23,7 +23,8 @@ inline constexpr size_t kMostDecodedBytes = size_t{32} << 20;
 
 // Records of one partition, in the form in which a fetch response contains them.
 struct PartitionRead {
-  // The stored batches if they were not decoded, and otherwise their records.
+  // The batches as they are stored. If the client has asked for decoding, `records` is filled
+  // instead.
   Buffer batches;
   google::protobuf::RepeatedPtrField<v1::Record> records;
   // The offset at which the next read continues.
@@ -32,13 +33,15 @@ struct PartitionRead {
   size_t bytes = 0;
   // The decompressed size of the batches that were decoded.
   size_t unpacked_bytes = 0;
-  // With `bytes` greater than 0, the error describes a malformed batch, and `next_offset` is the
-  // offset after that batch. Otherwise the partition cannot be read at `next_offset`.
+  // The error of the read, if any. With `bytes` greater than 0, the error describes a malformed
+  // batch, and `next_offset` is the offset after that batch. Otherwise the partition cannot be read
+  // at `next_offset`.
   absl::Status error;
-  // Only BatchesForKafka() sets these two. `aborted` has the producer and the first offset of the
-  // transaction of each aborted batch. `last_empty_batch` is set if the read ends with an empty
-  // batch; it is not in `batches`, and does not count for `bytes`.
+  // For each aborted batch, the producer and the first offset of its transaction. Only
+  // BatchesForKafka() sets this field.
   std::vector<std::pair<ProducerId, Offset>> aborted;
+  // The last batch of the read, if that batch is empty. It is not in `batches`, and does not count
+  // for `bytes`. Only BatchesForKafka() sets this field.
   Buffer last_empty_batch;
 
   // Adds the result of the next read.

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "broker/partition/replica_set.h"
+#include "broker/partition/replica_manager.h"
 #include "broker/server/fetch/fetch_context.h"
 #include "broker/server/fetch/fetch_mode.h"
 #include "broker/server/services/partition_lookup.h"
@@ -22,11 +22,11 @@ class ReplicaSelector {
   // Where a consumer is, seen from this broker.
   enum class ClientRack { kSame, kOther, kUnknown };
 
-  explicit ReplicaSelector(ReplicaSet& replicas) : replicas_(replicas) {}
+  explicit ReplicaSelector(ReplicaManager& replicas) : replicas_(replicas) {}
 
-  // Returns this broker's follower if it may serve the client. Otherwise returns its leader, and
-  // perhaps a follower in the client's rack that has the `listener`. Errors: those of FindLeader()
-  // and CheckEpoch().
+  // Returns the local replica if it is the leader, or a follower that may serve the client. For a
+  // leader, the result may also name a preferred read replica: a follower in the client's rack that
+  // has the `listener`. Errors: those of FindLeader() and CheckEpoch().
   absl::StatusOr<FetchSource> Select(const v1::FetchPartition& asked, const FetchMode& mode,
                                      const std::string& listener, Permissions& permissions);
 
@@ -37,12 +37,13 @@ class ReplicaSelector {
 
  private:
   ClientRack RackOf(const FetchMode& mode) const;
-  // Returns nullptr unless a follower can serve the offset in the client's leader epoch.
+  // Returns the local follower replica if it can serve the requested offset in the client's leader
+  // epoch; otherwise nullptr.
   const Replica* FindFollower(const v1::FetchPartition& asked, Permissions& permissions) const;
   BrokerId PreferredFollower(const Replica& leader, Offset offset, const std::string& rack,
                              const std::string& listener) const;
 
-  ReplicaSet& replicas_;
+  ReplicaManager& replicas_;
   std::array<uint64_t, 3> sent_bytes_ = {};
 };
 

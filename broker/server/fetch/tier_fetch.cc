@@ -2,8 +2,8 @@
 
 #include <memory>
 
+#include "broker/bucket/tier_reader.h"
 #include "broker/server/bucket/tier_reads.h"
-#include "broker/tier/tier_reader.h"
 #include "common/base/error/coroutine_macros.h"
 
 namespace conclave::broker {
@@ -38,9 +38,10 @@ Future<absl::StatusOr<PartitionRead>> TierFetch::Read(ReadClient client, const R
                                                       Offset from, size_t max_bytes,
                                                       Convert convert) {
   // `replica` may be gone after the first wait.
-  CO_ASSIGN_OR_RETURN(tier::TierRead found,
-                      co_await ReadTier(*context_.bucket, context_.executor, context_.bucket_id(),
-                                        replica.id(), replica.tier().pointer, from, max_bytes));
+  CO_ASSIGN_OR_RETURN(
+      bucket::TierRead found,
+      co_await ReadTier(*context_.bucket, context_.executor, context_.bucket_id(), replica.id(),
+                        replica.metadata().tier.pointer, from, max_bytes));
   if (is_late_) co_return PartitionRead();
   // From here on, the fetch waits as it does for a file.
   if (timer_) context_.executor.Cancel(*std::exchange(timer_, std::nullopt));

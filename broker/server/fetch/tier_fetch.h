@@ -22,20 +22,21 @@
 namespace conclave::broker {
 
 // One read of a fetch from the bucket. The fetch waits for it only a short time, so that a slow
-// bucket does not delay the other partitions of the fetch. A late read only fills the broker's
-// cache, and holds no memory of the fetch.
+// bucket does not delay the other partitions of the fetch. A read that takes longer is *late*: it
+// only fills the broker's cache, and holds no memory of the fetch.
 //
 // Not thread-safe; use it on the shard's executor. Destroying it cancels the read.
 class TierFetch {
  public:
   static constexpr Duration kPatience = Duration::Milliseconds(100);
 
-  // Runs on a worker, and must own everything that it uses.
+  // Converts downloaded batches for the fetch response. Runs on an I/O thread, and must own
+  // everything that it uses.
   using Convert = std::function<PartitionRead(log::LogRead, const log::AbortedTransactions&)>;
 
-  // Calls `on_change` in a later task when the read is done, and when it becomes late. That call
-  // may destroy this object. The read never becomes late if `patience` is nullopt. `context` must
-  // outlive this object.
+  // Starts the read. `patience` is the timeout after which the fetch stops waiting; nullopt means
+  // no timeout. `on_change` is called in a later task when the read is done, and at the timeout. It
+  // may destroy this object. `context` must outlive this object.
   TierFetch(const FetchContext& context, ReadClient client, const Replica& replica, Offset from,
             size_t max_bytes, std::optional<Duration> patience, Convert convert,
             std::function<void()> on_change);
@@ -43,7 +44,8 @@ class TierFetch {
 
   bool is_late() const { return is_late_; }
   bool is_done() const { return result_.has_value(); }
-  // Call this once, when is_done(). The result of a late read has no records.
+  // Returns the result of the read. Call this once, when is_done(). If the read has exceeded its
+  // timeout, the result has no records.
   absl::StatusOr<PartitionRead> Take() { return *std::move(result_); }
 
  private:

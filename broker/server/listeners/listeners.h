@@ -10,7 +10,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/listener/advertised_addresses.h"
-#include "broker/server/listeners/kafka_network.h"
+#include "broker/server/listeners/kafka_listener_pool.h"
 #include "common/base/executor/executor.h"
 #include "common/base/metrics/metric_samples.h"
 #include "common/data/config/broker_config.h"
@@ -35,21 +35,21 @@ class Listeners {
   // Starts to listen on all addresses. The error names the address that cannot be used.
   absl::Status Start();
 
-  // The server of the setting `listener`, and the other listeners for the registration. Call them
-  // after Start().
+  // Returns the server for the setting `listener`. Call this after Start().
   Server& default_server() { return *grpc_.front(); }
+  // Returns the additional listeners, for the broker's registration. Call this after Start().
   const std::vector<v1::BrokerListener>& further() const { return further_; }
 
   // Sets the answer of gRPC's health service. Thread-safe after Start().
   void SetServing(bool serving);
   // Applies the settings that can change at run time. Thread-safe after Start().
   void SetConfig(const BrokerConfig& config);
-  // Adds the values of one of `kafka_executors` to those in `samples`. Call it on that executor.
+  // Adds the metrics of one of `kafka_executors` to those in `samples`. Call it on that executor.
   void AddMetrics(size_t thread, MetricSamples& samples) const;
 
  private:
   ServerOptions GrpcOptions(const std::string& listener) const;
-  // Return the address with the port that was chosen.
+  // These methods start one listener, and return its address with the port that was chosen.
   absl::StatusOr<std::string> StartGrpc(const ListenerConfig& listener);
   absl::StatusOr<std::string> StartKafka(const ListenerConfig& listener);
 
@@ -61,8 +61,8 @@ class Listeners {
   security::NodeGate& gate_;
   const std::vector<Executor*> kafka_executors_;
   std::vector<std::unique_ptr<Server>> grpc_;
-  // It exists if there is a Kafka listener.
-  std::optional<KafkaNetwork> kafka_;
+  // Serves the Kafka listeners; nullopt if the broker has no Kafka listener.
+  std::optional<KafkaListenerPool> kafka_;
   std::vector<v1::BrokerListener> further_;
 };
 

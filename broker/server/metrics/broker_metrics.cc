@@ -146,23 +146,24 @@ constexpr const Metric* kBrokerMetrics[] = {&kActive,
 // One task for so many replicas takes a fraction of a millisecond.
 constexpr size_t kReplicasPerTask = 200;
 
-void AddTopic(const std::string& topic, const TopicSeries::Values& values, MetricSamples& samples) {
+void AddTopic(const std::string& topic, const TopicMetricsLimiter::Values& values,
+              MetricSamples& samples) {
   samples.Add(kLogBytes, values.log_bytes, {{"topic", topic}});
   samples.Add(kReceivedBytes, values.received_bytes, {{"topic", topic}});
   samples.Add(kReceivedRecords, values.received_records, {{"topic", topic}});
   samples.Add(kSentBytes, values.sent_bytes, {{"topic", topic}});
 }
 
-void AddTraffic(ReplicaSet& replicas, TopicSeries::ByTopic& topics) {
+void AddTraffic(ReplicaManager& replicas, TopicMetricsLimiter::ByTopic& topics) {
   for (const auto& [topic, traffic] : replicas.traffic().All()) {
-    TopicSeries::Values& values = topics[topic];
+    TopicMetricsLimiter::Values& values = topics[topic];
     values.received_bytes = static_cast<double>(traffic->received_bytes);
     values.received_records = static_cast<double>(traffic->received_records);
     values.sent_bytes = static_cast<double>(traffic->sent_bytes);
   }
 }
 
-void AddCompaction(const ReplicaSet& replicas, MonotonicTime now, MetricSamples& samples) {
+void AddCompaction(const ReplicaManager& replicas, MonotonicTime now, MetricSamples& samples) {
   const Compactor::Totals& totals = replicas.compactor().totals();
   samples.Add(kCompactions, static_cast<double>(totals.passes));
   samples.Add(kCompactionRead, static_cast<double>(totals.read_bytes));
@@ -180,7 +181,7 @@ void AddCompaction(const ReplicaSet& replicas, MonotonicTime now, MetricSamples&
 }
 
 struct PartitionSums {
-  TopicSeries::ByTopic topics;
+  TopicMetricsLimiter::ByTopic topics;
   double replicas = 0;
   double led = 0;
   double uncommitted = 0;
@@ -192,7 +193,7 @@ struct PartitionSums {
 void AddToSums(const Replica& replica, const MetadataImage& image, PartitionSums& sums) {
   ++sums.replicas;
   sums.aborted += static_cast<double>(replica.log().transactions().contents().aborted.size());
-  const bool is_deleted = image.FindVisibleTopic(replica.id().topic) == nullptr;
+  const bool is_deleted = image.FindTopicById(replica.id().topic) == nullptr;
   (is_deleted ? sums.deleted_bytes : sums.topics[replica.topic()].log_bytes) +=
       static_cast<double>(replica.log().size_bytes());
   if (replica.leader() == nullptr) return;
@@ -210,7 +211,7 @@ void AddToSums(const Replica& replica, const MetadataImage& image, PartitionSums
 
 // Adds all replicas after `after`, in several tasks, so that requests do not wait for thousands of
 // partitions.
-void AddPartitions(const ReplicaSet& replicas, Executor& executor, const PartitionId& after,
+void AddPartitions(const ReplicaManager& replicas, Executor& executor, const PartitionId& after,
                    const std::shared_ptr<PartitionSums>& sums, std::function<void()> done) {
   const auto last = replicas.partitions().VisitSome(
       after, kReplicasPerTask,
@@ -229,7 +230,7 @@ void AddRecompressionMetrics(const RecompressionQueue::Counters& counters, Metri
   samples.Add(kRecompressionWaiting, static_cast<double>(counters.waiting_bytes));
 }
 
-void AddShardMetrics(ReplicaSet& replicas, Executor& executor, ShardSamples& result,
+void AddShardMetrics(ReplicaManager& replicas, Executor& executor, ShardSamples& result,
                      std::function<void()> done) {
   MetricSamples& samples = result.samples;
   samples.Add(kSetAside, static_cast<double>(replicas.report().set_aside.size()));
@@ -237,7 +238,7 @@ void AddShardMetrics(ReplicaSet& replicas, Executor& executor, ShardSamples& res
   samples.Add(kDamaged, static_cast<double>(replicas.partitions().Troubled().size()));
   samples.Add(kFileReads, static_cast<double>(replicas.reads().finished()));
   samples.Add(kWaitingReads, static_cast<double>(replicas.reads().waiting()));
-  // All shards share one CopyPace, so only the first shard reports it.
+  // All shards share one CatchUpRateController, so only the first shard reports it.
   if (replicas.number() == 0)
     samples.Add(kCopySlowdowns, replicas.copy_pace().slowdown_time().seconds());
   samples.Add(kRepairs, static_cast<double>(replicas.damage_repair().repairs()));
@@ -261,7 +262,7 @@ void AddShardMetrics(ReplicaSet& replicas, Executor& executor, ShardSamples& res
                 });
 }
 
-void AddTopicMetrics(const TopicSeries::ByTopic& topics, MetricSamples& samples) {
+void AddTopicMetrics(const TopicMetricsLimiter::ByTopic& topics, MetricSamples& samples) {
   for (const auto& [topic, values] : topics) AddTopic(topic, values, samples);
 }
 
@@ -283,7 +284,7 @@ void AddSessionMetrics(bool is_active, LogIndex metadata_index, MetricSamples& s
 }
 
 void AddCoordinatorMemory(const CoordinatorMemory& memory, MetricSamples& samples) {
-  const auto add = [&](const char* setting, const StateBudget::Usage& usage) {
+  const auto add = [&](const char* setting, const StateMemoryLimiter::Usage& usage) {
     samples.Add(kCoordinatorMemory, static_cast<double>(usage.used_bytes), {{"setting", setting}});
     AddLimitReached(setting, usage.refusals, samples);
   };

@@ -5,10 +5,10 @@
 #include <span>
 #include <string>
 
-#include "broker/partition/replica_set.h"
-#include "broker/server/coordinators/coordinator_memory.h"
+#include "broker/partition/replica_manager.h"
+#include "broker/server/coordinator/coordinator_memory.h"
 #include "broker/server/fetch/replica_selector.h"
-#include "broker/server/metrics/topic_series.h"
+#include "broker/server/metrics/topic_metrics_limiter.h"
 #include "broker/server/services/recompression_queue.h"
 #include "common/base/executor/executor.h"
 #include "common/base/metrics/metric_samples.h"
@@ -23,18 +23,18 @@ inline constexpr size_t kMaxTopicSeries = 1000;
 // the whole broker.
 struct ShardSamples {
   MetricSamples samples;
-  TopicSeries::ByTopic topics;
+  TopicMetricsLimiter::ByTopic topics;
 };
 
 // Adds the metrics of a shard's partitions. Must be called on `executor`, the executor of the
 // shard. `done` is called there, too; the references must stay valid until then.
-void AddShardMetrics(ReplicaSet& replicas, Executor& executor, ShardSamples& result,
+void AddShardMetrics(ReplicaManager& replicas, Executor& executor, ShardSamples& result,
                      std::function<void()> done);
 
 void AddRecompressionMetrics(const RecompressionQueue::Counters& counters, MetricSamples& samples);
 
 // Adds the metrics of topics, whose values are the sums of all shards.
-void AddTopicMetrics(const TopicSeries::ByTopic& topics, MetricSamples& samples);
+void AddTopicMetrics(const TopicMetricsLimiter::ByTopic& topics, MetricSamples& samples);
 void AddRackMetrics(const ReplicaSelector& selector, MetricSamples& samples);
 void AddUnreachableLeaders(size_t count, MetricSamples& samples);
 

@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "broker/partition/replica/replica.h"
-#include "broker/server/coordinators/peer_caller.h"
+#include "broker/server/coordinator/inter_broker_client.h"
 #include "broker/server/metrics/group_ranking.h"
 #include "broker/server/metrics/topic_lag.h"
 #include "common/base/executor/future_group.h"
@@ -54,8 +54,8 @@ constexpr const Metric* kGroupMetrics[] = {&kGroupCount, &kMembers, &kLag,
 // first unread batches, and adds the metrics.
 class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
  public:
-  GroupSurvey(const ReplicaSet& replicas, Transport& transport, Executor& executor, size_t shards,
-              MetricSamples& samples, std::function<void()> done)
+  GroupSurvey(const ReplicaManager& replicas, Transport& transport, Executor& executor,
+              size_t shards, MetricSamples& samples, std::function<void()> done)
       : max_series_(kMaxGroupSeries / shards),
         max_reads_(kTimestampReads / shards),
         replicas_(replicas),
@@ -216,7 +216,7 @@ class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
   }
 
   void AddToLag(const Commit& commit) {
-    const Topic* topic = replicas_.image().FindVisibleTopic(commit.id.topic);
+    const Topic* topic = replicas_.image().FindTopicById(commit.id.topic);
     if (topic == nullptr || unknown_.contains({commit.group, commit.id.topic})) return;
     TopicLag& lag = commit.group < max_series_ ? lags_[{groups_[commit.group], topic->name}]
                                                : lags_[{kOther, kOther}];
@@ -237,7 +237,7 @@ class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
 
   const size_t max_series_;
   const size_t max_reads_;
-  const ReplicaSet& replicas_;
+  const ReplicaManager& replicas_;
   Transport& transport_;
   Executor& executor_;
   MetricSamples& samples_;
@@ -258,7 +258,7 @@ class GroupSurvey : public std::enable_shared_from_this<GroupSurvey> {
 }  // namespace
 
 void AddGroupMetrics(const std::vector<const group::GroupImage*>& images,
-                     const ReplicaSet& replicas, Transport& transport, Executor& executor,
+                     const ReplicaManager& replicas, Transport& transport, Executor& executor,
                      size_t shards, MetricSamples& samples, std::function<void()> done) {
   std::make_shared<GroupSurvey>(replicas, transport, executor, shards, samples, std::move(done))
       ->Run(images);

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "broker/group/image.h"
-#include "broker/partition/replica_set.h"
+#include "broker/partition/replica_manager.h"
 #include "common/base/executor/executor.h"
 #include "common/base/metrics/metric_samples.h"
 #include "common/network/transport/transport.h"
@@ -26,12 +26,13 @@ inline constexpr size_t kMaxGroupSeries = 1000;
 // For the lag in seconds, a second request asks each leader for the timestamps of the first unread
 // batches, and waits as long. docs/metrics.md describes the limit of these reads.
 //
-// Each of the `shards` of a broker has its part of these limits.
+// Each of the `shards` of a broker gets a fraction of the limits for series and for timestamp
+// reads.
 //
 // Must be called on `executor`, the shard's executor. `done` is called there, too;
 // `samples` and all other references must stay valid until then.
 void AddGroupMetrics(const std::vector<const group::GroupImage*>& images,
-                     const ReplicaSet& replicas, Transport& transport, Executor& executor,
+                     const ReplicaManager& replicas, Transport& transport, Executor& executor,
                      size_t shards, MetricSamples& samples, std::function<void()> done);
 
 // The definitions of these metrics, for docs/metrics.md.

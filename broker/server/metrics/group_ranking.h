@@ -9,7 +9,7 @@
 
 namespace conclave::broker {
 
-// The pointers are valid until the image changes.
+// A group in the result of RankGroups(). The pointers are valid until the image changes.
 struct RankedGroup {
   const std::string* name = nullptr;
   const group::Group* group = nullptr;

@@ -42,14 +42,15 @@ void AddReplica(const Replica& replica, bool is_in_sync, MetricSamples& samples)
 }
 
 // Adds the partitions from number `first` on. The topic may be deleted between two tasks.
-void AddFrom(const ReplicaSet& replicas, TopicId topic, int32_t first, Executor& executor,
+void AddFrom(const ReplicaManager& replicas, TopicId topic, int32_t first, Executor& executor,
              MetricSamples& samples, std::function<void()> done) {
   const int32_t end = first + kPartitionsPerTask;
   for (int32_t index = first; index < end; ++index) {
     const PartitionId id{topic, PartitionIndex(index)};
     const Partition* partition = replicas.image().FindPartition(id);
     if (partition == nullptr) return done();
-    if (const Replica* replica = replicas.Find(id); replica != nullptr && !replica->is_future()) {
+    if (const Replica* replica = replicas.Find(id);
+        replica != nullptr && !replica->metadata().is_future) {
       AddReplica(*replica, partition->InIsr(replicas.self()), samples);
     }
   }
@@ -60,8 +61,8 @@ void AddFrom(const ReplicaSet& replicas, TopicId topic, int32_t first, Executor&
 
 }  // namespace
 
-void AddPartitionMetrics(const ReplicaSet& replicas, const std::string& topic, Executor& executor,
-                         MetricSamples& samples, std::function<void()> done) {
+void AddPartitionMetrics(const ReplicaManager& replicas, const std::string& topic,
+                         Executor& executor, MetricSamples& samples, std::function<void()> done) {
   const Topic* found = replicas.image().FindTopic(topic);
   if (found == nullptr) return done();
   AddFrom(replicas, found->id, 0, executor, samples, std::move(done));

@@ -48,7 +48,7 @@ ShardMetrics::ShardMetrics(ShardSet& shards, Transport& transport)
 
 void ShardMetrics::Add(MetricSamples& samples, std::function<void()> done) {
   const auto sums = std::make_shared<Sums>();
-  const auto ask = [this, &samples, sums](ServedDirectory::Member& member, int directory,
+  const auto ask = [this, &samples, sums](DataDirectoryManager::Member& member, int directory,
                                           const ReportFinding& report) {
     Shard& shard = *member.shard;
     const auto part = std::make_shared<ShardSamples>();
@@ -77,10 +77,10 @@ void ShardMetrics::Add(MetricSamples& samples, std::function<void()> done) {
 }
 
 void ShardMetrics::Finish(const Sums& sums, MetricSamples& samples) {
-  TopicSeries::ByTopic topics;
+  TopicMetricsLimiter::ByTopic topics;
   for (const auto& [shard, of_shard] : topics_of_shards_) {
     for (const auto& [topic, values] : of_shard) {
-      TopicSeries::Values& sum = topics[topic];
+      TopicMetricsLimiter::Values& sum = topics[topic];
       sum.log_bytes += values.log_bytes;
       sum.received_bytes += values.received_bytes;
       sum.received_records += values.received_records;
@@ -90,7 +90,7 @@ void ShardMetrics::Finish(const Sums& sums, MetricSamples& samples) {
   AddTopicMetrics(series_.Update(std::move(topics)), samples);
   AddUnreachableLeaders(shards_.UnreachableLeaders().size(), samples);
   std::vector<v1::DirectoryDescription> directories;
-  for (const ServedDirectory& directory : shards_.directories())
+  for (const DataDirectoryManager& directory : shards_.directories())
     directories.push_back(directory.Describe());
   for (const auto& [index, bytes] : sums.log_bytes)
     directories[static_cast<size_t>(index)].set_log_bytes(static_cast<uint64_t>(bytes));
@@ -101,7 +101,7 @@ void ShardMetrics::AddPartitions(const std::string& topic, MetricSamples& sample
                                  std::function<void()> done) {
   SurveyShards(
       shards_, kShardMetricsTimeout,
-      [topic, &samples](ServedDirectory::Member& member, int, const ReportFinding& report) {
+      [topic, &samples](DataDirectoryManager::Member& member, int, const ReportFinding& report) {
         const auto part = std::make_shared<MetricSamples>();
         AddPartitionMetrics(
             member.shard->replicas(), topic, member.shard->executor(), *part,

@@ -5,7 +5,7 @@
 #include <map>
 #include <string>
 
-#include "broker/server/metrics/topic_series.h"
+#include "broker/server/metrics/topic_metrics_limiter.h"
 #include "broker/server/shards/shard_set.h"
 #include "common/base/metrics/metric_samples.h"
 #include "common/network/transport/transport.h"
@@ -32,10 +32,10 @@ class ShardMetrics {
 
   ShardSet& shards_;
   Transport& transport_;
-  TopicSeries series_;
+  TopicMetricsLimiter series_;
   // The last values of each shard. They are used again if the shard does not answer, because a
   // counter must not decrease.
-  std::map<int, TopicSeries::ByTopic> topics_of_shards_;
+  std::map<int, TopicMetricsLimiter::ByTopic> topics_of_shards_;
 };
 
 }  // namespace conclave::broker

@@ -5,7 +5,7 @@
 #include <span>
 #include <vector>
 
-#include "broker/server/groups/share_status.h"
+#include "broker/server/group/share_status.h"
 #include "common/base/metrics/metric_samples.h"
 
 namespace conclave::broker {

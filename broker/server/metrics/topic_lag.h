@@ -22,7 +22,8 @@ class TopicLag {
   using Position = std::pair<PartitionId, Offset>;
   using Timestamps = std::map<Position, WallTime>;
 
-  // `markers` are the offsets of transaction markers, in ascending order. They are no records.
+  // Adds the lag of one partition. `markers` are the offsets of transaction markers, in ascending
+  // order. Markers do not count towards the lag.
   void Add(const PartitionId& id, Offset committed, Offset log_start, Offset high_watermark,
            std::span<const Offset> markers = {});
 
@@ -34,14 +35,14 @@ class TopicLag {
   // Restricts Seconds() to the `limit` partitions with the most unread records. Returns the
   // positions whose timestamps it needs.
   std::set<Position> SelectPositions(size_t limit);
-  // Returns the age of the oldest position. Returns nullopt if a timestamp is missing, because the
-  // lag could look too small.
+  // Returns the age in seconds of the oldest unread record. Returns nullopt if a timestamp is
+  // missing, because the lag could look too small.
   std::optional<double> Seconds(const Timestamps& timestamps, WallTime now) const;
 
  private:
   int64_t records_ = 0;
   int64_t deleted_records_ = 0;
-  // The number of unread records and the position, for each partition that has any.
+  // The number of unread records and the position, for each partition with unread records.
   std::vector<std::pair<int64_t, Position>> unread_;
 };
 

@@ -52,12 +52,12 @@ BrokerThreads::BrokerThreads(const BrokerConfig& config,
       continue;
     }
     const int count = *shards++;
-    const ThreadPlan::Workers workers = ThreadPlan::WorkersFor(config, count);
+    const ThreadPlan::IoThreads io_threads = ThreadPlan::IoThreadsFor(config, count);
     DirectorySetup setup{claim.path, claim.identity->directory_id, claim.fs.get(),
-                         &syncs_.emplace_back(workers.syncs)};
+                         &syncs_.emplace_back(io_threads.syncs)};
     setup.total_bytes = claim.total_bytes;
     setup.file_system = claim.file_system;
-    setup.shards = AddShards(count, workers);
+    setup.shards = AddShards(count, io_threads);
     setup_.directories.push_back(std::move(setup));
   }
 }
@@ -67,21 +67,22 @@ ThreadExecutor& BrokerThreads::Add(const std::string& name, bool takes_lent_thre
       clock_, ThreadExecutor::Options{.name = name, .takes_lent_threads = takes_lent_threads});
 }
 
-std::vector<Executor*> BrokerThreads::AddWorkers(const std::string& name, int count) {
+std::vector<Executor*> BrokerThreads::AddIoThreads(const std::string& name, int count) {
   std::vector<Executor*> added;
-  for (int i = 0; i < count; ++i) added.push_back(&Add(absl::StrCat(name, "-", workers_[name]++)));
+  for (int i = 0; i < count; ++i)
+    added.push_back(&Add(absl::StrCat(name, "-", io_threads_[name]++)));
   return added;
 }
 
 std::vector<ShardExecutors> BrokerThreads::AddShards(int count,
-                                                     const ThreadPlan::Workers& workers) {
-  const auto background = AddWorkers("background", workers.background);
-  const auto appends = AddWorkers("files-append", workers.file_worker_sets);
-  const auto removals = AddWorkers("files-remove", workers.file_worker_sets);
-  const auto other_changes = AddWorkers("files-other", workers.file_worker_sets);
-  const auto compressors = AddWorkers("compress", workers.compressors);
-  const auto urgent_readers = AddWorkers("read-urgent", workers.urgent_readers);
-  std::vector<Executor*> readers = AddWorkers("read", workers.readers);
+                                                     const ThreadPlan::IoThreads& io_threads) {
+  const auto background = AddIoThreads("background", io_threads.background);
+  const auto appends = AddIoThreads("files-append", io_threads.file_thread_sets);
+  const auto removals = AddIoThreads("files-remove", io_threads.file_thread_sets);
+  const auto other_changes = AddIoThreads("files-other", io_threads.file_thread_sets);
+  const auto compressors = AddIoThreads("compress", io_threads.compressors);
+  const auto urgent_readers = AddIoThreads("read-urgent", io_threads.urgent_readers);
+  std::vector<Executor*> readers = AddIoThreads("read", io_threads.readers);
   for (Executor* reader : readers) reader->Post(LowerThreadPriority);
   const auto group_has_lent_thread = count > 1 ? std::make_shared<std::atomic<bool>>() : nullptr;
   std::vector<ShardExecutors> shards;

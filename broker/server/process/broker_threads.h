@@ -32,29 +32,30 @@ class BrokerThreads {
   const std::vector<Executor*>& kafka() const { return kafka_; }
   const ShardSet::Setup& shards() const { return setup_; }
 
-  // Thread-safe.
+  // Adds the metrics of the threads. Thread-safe.
   void AddMetrics(MetricSamples& samples) const;
-  // Waits for the running tasks, and drops the others.
+  // Waits for the running tasks, and drops the queued tasks.
   void Stop();
 
  private:
   ThreadExecutor& Add(const std::string& name, bool takes_lent_threads = false);
-  // Starts `count` worker threads for tasks that may block, such as disk I/O, and returns their
+  // Starts `count` I/O threads for tasks that may block, such as disk I/O, and returns their
   // executors.
-  std::vector<Executor*> AddWorkers(const std::string& name, int count);
-  std::vector<ShardExecutors> AddShards(int count, const ThreadPlan::Workers& workers);
+  std::vector<Executor*> AddIoThreads(const std::string& name, int count);
+  std::vector<ShardExecutors> AddShards(int count, const ThreadPlan::IoThreads& io_threads);
 
   const Clock& clock_;
   const ThreadPlan plan_;
   std::deque<ThreadExecutor> executors_;
-  // Declared after the executors, because they post to them.
+  // Declared after the executors, because the sync pools post tasks to the executors and must be
+  // destroyed first.
   std::deque<SyncPool> syncs_;
   Executor* bucket_ = nullptr;
   Executor* links_ = nullptr;
   Executor* forwarding_ = nullptr;
   std::vector<Executor*> kafka_;
-  // The number of workers with each name.
-  std::map<std::string, int> workers_;
+  // The number of I/O threads with each name.
+  std::map<std::string, int> io_threads_;
   std::vector<const ThreadExecutor*> shards_;
   ShardSet::Setup setup_;
 };

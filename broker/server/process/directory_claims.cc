@@ -57,10 +57,9 @@ absl::Status CheckPair(const DirectoryClaim& first, const DirectoryClaim& second
   if (!first.identity.ok() || !second.identity.ok()) return absl::OkStatus();
   const std::string both = absl::StrCat("data.dirs: ", first.path, " and ", second.path);
   if (first.identity->cluster_id != second.identity->cluster_id) {
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat(both, " were formatted for different clusters, ",
-                                  first.identity->cluster_id.ToString(), " and ",
-                                  second.identity->cluster_id.ToString(), ". Nothing was changed"));
+    return MakeError(v1::INVALID_CONFIG, both, " were formatted for different clusters, ",
+                     first.identity->cluster_id.ToString(), " and ",
+                     second.identity->cluster_id.ToString(), ". Nothing was changed");
   }
   if (first.identity->directory_id != second.identity->directory_id) return absl::OkStatus();
   return MakeError(v1::INVALID_CONFIG,
@@ -76,13 +75,12 @@ void AdviseToMount(std::vector<DirectoryClaim>& claims) {
       std::ranges::find_if(claims, [](const auto& each) { return each.identity.ok(); });
   for (DirectoryClaim& claim : claims) {
     if (ErrorCodeOf(claim.identity.status()) != v1::INVALID_CONFIG) continue;
-    claim.identity = MakeError(
-        v1::INVALID_CONFIG, absl::StrCat(claim.path,
-                                         " is not formatted, or does not exist. If its disk is not "
-                                         "mounted, mount it. Format only a new disk: ",
-                                         "conclave storage format --data-dir ",
-                                         std::filesystem::absolute(claim.path).string(), " --like ",
-                                         std::filesystem::absolute(online->path).string()));
+    claim.identity = MakeError(v1::INVALID_CONFIG, claim.path,
+                               " is not formatted, or does not exist. If its disk is not "
+                               "mounted, mount it. Format only a new disk: ",
+                               "conclave storage format --data-dir ",
+                               std::filesystem::absolute(claim.path).string(), " --like ",
+                               std::filesystem::absolute(online->path).string());
   }
 }
 
@@ -101,9 +99,8 @@ absl::Status CheckDistinctPaths(const std::vector<std::string>& paths) {
   for (size_t i = 0; i < paths.size(); ++i) {
     for (size_t other = 0; other < paths.size(); ++other) {
       if (other == i || !normal[i].starts_with(normal[other])) continue;
-      return MakeError(v1::INVALID_CONFIG,
-                       absl::StrCat("data.dirs: ", paths[i], " is the same directory as ",
-                                    paths[other], ", or inside it. Name each disk once"));
+      return MakeError(v1::INVALID_CONFIG, "data.dirs: ", paths[i], " is the same directory as ",
+                       paths[other], ", or inside it. Name each disk once");
     }
   }
   return absl::OkStatus();
@@ -117,7 +114,7 @@ absl::StatusOr<std::vector<DirectoryClaim>> ClaimDirectories(const BrokerConfig&
   std::vector<std::future<absl::StatusOr<DirectoryClaim>>> results;
   for (const std::string& path : config.data_dirs) {
     const absl::Status hangs =
-        MakeError(v1::STORAGE_ERROR, absl::StrCat("the disk of ", path, " does not answer"));
+        MakeError(v1::STORAGE_ERROR, "the disk of ", path, " does not answer");
     claims.push_back({path, hangs, fs.ForOneOf(config.data_dirs.size()), nullptr});
     std::packaged_task<absl::StatusOr<DirectoryClaim>(DirectoryClaim, BrokerId)> task(&Claim);
     results.push_back(task.get_future());

@@ -15,12 +15,13 @@ namespace conclave::broker {
 // A data directory that this process has checked and locked.
 struct DirectoryClaim {
   std::string path;
-  // The identity, or why the directory is offline.
+  // The ids that are stored in the directory, or the error that explains why the directory is
+  // offline.
   absl::StatusOr<Identity> identity;
   std::shared_ptr<PosixFileSystem> fs;
   std::shared_ptr<FileLock> lock;
   uint64_t total_bytes = 0;
-  // The number of the device. 0: unknown.
+  // The device number of the directory's file system; 0 if it is unknown.
   uint64_t file_system = 0;
 };
 
@@ -34,7 +35,7 @@ absl::Status CheckDistinctPaths(const std::vector<std::string>& paths);
 //
 // Returns an error if all directories are offline. It also returns one if a directory is named
 // twice, belongs to another node or cluster, needs a newer version, or is used by another process.
-// See PosixFileSystem::ForOneOf() for `fs`.
+// Each directory gets its own file system object, with a share of the file descriptors of `fs`.
 absl::StatusOr<std::vector<DirectoryClaim>> ClaimDirectories(
     const BrokerConfig& config, const PosixFileSystem& fs,
     Duration timeout = Duration::Seconds(30));

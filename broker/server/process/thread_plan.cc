@@ -18,7 +18,7 @@ ThreadPlan ThreadPlan::For(const BrokerConfig& config, int directories, int cpus
   return plan;
 }
 
-ThreadPlan::Workers ThreadPlan::WorkersFor(const BrokerConfig& config, int shards) {
+ThreadPlan::IoThreads ThreadPlan::IoThreadsFor(const BrokerConfig& config, int shards) {
   const auto one_for_every = [shards](int count) { return (shards + count - 1) / count; };
   const int all_readers = std::max(config.read_threads, one_for_every(2));
   // A shard uses only one thread for urgent reads, so more threads than shards would be idle.
@@ -26,7 +26,7 @@ ThreadPlan::Workers ThreadPlan::WorkersFor(const BrokerConfig& config, int shard
   return {.syncs = std::max(config.sync_threads, one_for_every(4)),
           .urgent_readers = urgent_readers,
           .readers = all_readers - urgent_readers,
-          .file_worker_sets = one_for_every(8),
+          .file_thread_sets = one_for_every(8),
           .background = one_for_every(4),
           .compressors = one_for_every(2)};
 }

@@ -15,17 +15,19 @@ struct ThreadPlan {
   int network = 1;
 
   // The numbers of threads that the shards of one directory share.
-  struct Workers {
+  struct IoThreads {
     int syncs = 0;
-    // The threads for reads of followers and coordinators, and those for all other reads.
+    // The threads that read files for followers and coordinators.
     int urgent_readers = 0;
+    // The threads that read files for all clients except followers and coordinators.
     int readers = 0;
-    // Each set has a thread for each lane of FileWorkQueue.
-    int file_worker_sets = 0;
+    // The number of thread sets that create, truncate and delete files. Each set has a thread for
+    // each lane of FileWorkQueue.
+    int file_thread_sets = 0;
     int background = 0;
     int compressors = 0;
   };
-  static Workers WorkersFor(const BrokerConfig& config, int shards);
+  static IoThreads IoThreadsFor(const BrokerConfig& config, int shards);
 
   // `cpus` is the number of CPUs that the broker may use.
   static ThreadPlan For(const BrokerConfig& config, int directories, int cpus);

@@ -15,17 +15,17 @@ TEST(ThreadPlanTest, FollowsTheCpusAndTheDirectories) {
   EXPECT_EQ(ThreadPlan::For(config, 3, 2).shards, std::vector({3, 3, 2}));
 }
 
-TEST(ThreadPlanTest, ShardsShareTheWorkersOfTheirDirectory) {
-  const auto total = [](const ThreadPlan::Workers& workers) {
-    return workers.syncs + workers.urgent_readers + workers.readers + 3 * workers.file_worker_sets +
-           workers.background + workers.compressors;
+TEST(ThreadPlanTest, ShardsShareTheIoThreadsOfTheirDirectory) {
+  const auto total = [](const ThreadPlan::IoThreads& io_threads) {
+    return io_threads.syncs + io_threads.urgent_readers + io_threads.readers +
+           3 * io_threads.file_thread_sets + io_threads.background + io_threads.compressors;
   };
   BrokerConfig config;
-  EXPECT_EQ(total(ThreadPlan::WorkersFor(config, 1)), 21);
-  EXPECT_EQ(total(ThreadPlan::WorkersFor(config, 48)), 90);
+  EXPECT_EQ(total(ThreadPlan::IoThreadsFor(config, 1)), 21);
+  EXPECT_EQ(total(ThreadPlan::IoThreadsFor(config, 48)), 90);
   config.read_threads = 2;
-  EXPECT_EQ(ThreadPlan::WorkersFor(config, 1).urgent_readers, 1);
-  EXPECT_EQ(ThreadPlan::WorkersFor(config, 1).readers, 1);
+  EXPECT_EQ(ThreadPlan::IoThreadsFor(config, 1).urgent_readers, 1);
+  EXPECT_EQ(ThreadPlan::IoThreadsFor(config, 1).readers, 1);
 }
 
 }  // namespace

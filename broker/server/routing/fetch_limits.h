@@ -9,12 +9,13 @@
 
 namespace conclave::broker {
 
-// Returns the `max_bytes` for each of the `parts` of a fetch, so that all parts together stay
-// within the limit.
+// Returns the `max_bytes` for each shard of a fetch that is split among `parts` shards, so that all
+// shards together stay within the limit.
 int32_t MaxBytesOfPart(int32_t max_bytes, size_t parts);
 
-// Returns the `max_bytes` for each of the `parts` of a fetch stream. Their messages are not joined,
-// so a part may use more than its share: as much as one partition gets by default.
+// Returns the `max_bytes` for each of the `parts` of a fetch stream. Each part (one shard) sends
+// its own messages. So a part may exceed `max_bytes / parts`, up to the default limit of one
+// partition.
 int32_t MaxBytesOfStreamPart(int32_t max_bytes, size_t parts);
 
 bool HasRecords(const fetch_methods::FetchResponse& response);

@@ -7,9 +7,9 @@
 #include <memory>
 
 #include "broker/server/fetch/fetch_mode.h"
+#include "broker/server/routing/client_stream_to_shard.h"
+#include "broker/server/routing/fetch_session_routes.h"
 #include "broker/server/routing/routed_stream.h"
-#include "broker/server/routing/session_routes.h"
-#include "broker/server/routing/shard_stream.h"
 #include "common/network/rpc/joint_wait.h"
 
 namespace conclave::broker {
@@ -22,7 +22,7 @@ class RoutedFetchSession
   using RoutedStream::RoutedStream;
 
  private:
-  using Part = ShardStream<v1::FetchSessionRequest, fetch_methods::FetchResponse>;
+  using Part = ClientStreamToShard<v1::FetchSessionRequest, fetch_methods::FetchResponse>;
 
   void OnMessage(v1::FetchSessionRequest request) override;
   void OnHalfClose() override;
@@ -33,15 +33,15 @@ class RoutedFetchSession
   void Respond();
 
   const std::shared_ptr<JointWait> joint_wait_ = std::make_shared<JointWait>();
-  SessionRoutes routes_;
+  FetchSessionRoutes routes_;
   std::map<int, Part> parts_;
   bool has_begun_ = false;
-  // The first request decides this for the whole session.
+  // The first request sets the mode for the whole session.
   FetchMode mode_;
   // The number of shards that have returned records for the latest request. The next request
   // divides its size limit by this number.
   size_t busy_shards_ = SIZE_MAX;
-  // These describe the request in progress.
+  // The number of shards that have not answered the current request yet.
   size_t unanswered_ = 0;
   int32_t max_bytes_ = 0;
   fetch_methods::FetchResponse response_;

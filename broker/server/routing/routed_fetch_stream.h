@@ -6,8 +6,8 @@
 #include <set>
 #include <vector>
 
+#include "broker/server/routing/client_stream_to_shard.h"
 #include "broker/server/routing/routed_stream.h"
-#include "broker/server/routing/shard_stream.h"
 #include "common/network/rpc/fetch_payloads.h"
 
 namespace conclave::broker {
@@ -20,7 +20,7 @@ class RoutedFetchStream : public RoutedStream<v1::FetchRequest, fetch_methods::F
   using RoutedStream::RoutedStream;
 
  private:
-  using Part = ShardStream<v1::FetchRequest, fetch_methods::FetchResponse>;
+  using Part = ClientStreamToShard<v1::FetchRequest, fetch_methods::FetchResponse>;
 
   void OnMessage(v1::FetchRequest request) override;
   void OnDrained() override;
@@ -30,14 +30,16 @@ class RoutedFetchStream : public RoutedStream<v1::FetchRequest, fetch_methods::F
   void SendFirstResponse();
 
   std::map<int, Part> parts_;
-  // These three are needed until the first message has been sent: the shard of each partition of
-  // the request, the first message of each shard, and the end of a shard's stream.
+  // The shard of each partition of the request. It is needed only for the first response.
   std::vector<int> order_;
+  // The first message of each shard, kept until the client's first response is sent.
   std::map<int, fetch_methods::FetchResponse> first_responses_;
+  // The final status of a shard's stream, if that stream ended before the client's first response
+  // was sent.
   std::optional<absl::Status> end_;
   int32_t max_bytes_ = 0;
   std::vector<int64_t> start_offsets_;
-  // The shards that wait for the client's stream.
+  // The shards that are paused until the client's stream accepts more messages.
   std::set<int> waiting_;
 };
 

@@ -4,7 +4,7 @@
 #include <functional>
 #include <utility>
 
-#include "broker/server/shares/session_requests.h"
+#include "broker/server/share/session_requests.h"
 #include "common/base/types/time.h"
 #include "common/network/rpc/request_context.h"
 

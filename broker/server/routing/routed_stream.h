@@ -5,7 +5,7 @@
 #include <memory>
 #include <utility>
 
-#include "broker/server/routing/shard_caller.h"
+#include "broker/server/routing/shard_dispatcher.h"
 #include "broker/server/routing/shard_finder.h"
 #include "common/network/rpc/server_stream.h"
 
@@ -13,17 +13,17 @@ namespace conclave::broker {
 
 // The base of the classes that connect the stream of a client with streams to shards.
 //
-// Not thread-safe; use it on the executor of the ShardCaller.
+// Not thread-safe; use it on the executor of the ShardDispatcher.
 template <class In, class Out>
 class RoutedStream : protected MessageHandler<In> {
  public:
   using Stream = TypedServerStream<In, Out>;
   // The references must outlive the stream.
   struct Setup {
-    ShardCaller& shards;
+    ShardDispatcher& shards;
     const ShardFinder& finder;
     std::unique_ptr<Stream> stream;
-    // The callee must destroy this object.
+    // Called when the client's stream has closed. It must destroy the RoutedStream.
     std::function<void()> on_closed;
   };
 
@@ -45,7 +45,7 @@ class RoutedStream : protected MessageHandler<In> {
   // Destroys the streams to the shards.
   virtual void CloseParts() = 0;
 
-  ShardCaller& shards_;
+  ShardDispatcher& shards_;
   const ShardFinder& finder_;
   const std::unique_ptr<Stream> stream_;
   bool has_ended_ = false;

@@ -6,11 +6,11 @@
 #include <utility>
 
 #include "broker/server/routing/fetch_limits.h"
+#include "broker/server/routing/request_splitter.h"
 #include "broker/server/routing/routed_fetch_session.h"
 #include "broker/server/routing/routed_fetch_stream.h"
-#include "broker/server/routing/routed_member.h"
+#include "broker/server/routing/routed_member_stream.h"
 #include "broker/server/routing/routed_share_session.h"
-#include "broker/server/routing/split_request.h"
 #include "broker/server/services/request_limits.h"
 #include "common/base/error/error.h"
 #include "common/base/executor/future_group.h"
@@ -42,7 +42,7 @@ size_t Router::Produce(produce_methods::ProduceRequest request, const RequestCon
                        ProduceCall::Answer answer) {
   size_t bytes = request.message.ByteSizeLong();
   for (const Buffer& batch : request.payloads) bytes += batch.size();
-  SplitRequest<produce_methods::ProduceRequest, v1::ProduceResponse>(std::move(request), finder_)
+  RequestSplitter<produce_methods::ProduceRequest, v1::ProduceResponse>(std::move(request), finder_)
       .Send(shards_, produce_methods::kProduceWithPayloads, caller, std::move(answer));
   return bytes;
 }
@@ -54,7 +54,8 @@ void Router::Fetch(v1::FetchRequest request, RequestContext caller,
   for (const v1::FetchPartition& asked : request.partitions()) offsets.push_back(asked.offset());
   const int32_t max_bytes = request.max_bytes();
   size_t& turn = turns_.FirstPartition(caller.peer, request);
-  SplitRequest<v1::FetchRequest, fetch_methods::FetchResponse> split(std::move(request), finder_);
+  RequestSplitter<v1::FetchRequest, fetch_methods::FetchResponse> split(std::move(request),
+                                                                        finder_);
   for (auto& [shard, part] : split.parts())
     part.set_max_bytes(MaxBytesOfPart(max_bytes, split.parts().size()));
   caller.joint_wait = std::make_shared<JointWait>();
@@ -99,7 +100,7 @@ void Router::AddSplit(MethodTable& table, const Method<Request, Response>& metho
           return shards_.Call(finder_.AnyShard(), method.name, AnyMessage::Of(std::move(request)),
                               caller, static_cast<AnyResponder&>(respond));
         }
-        SplitRequest<Request, Response>(std::move(request), finder_)
+        RequestSplitter<Request, Response>(std::move(request), finder_)
             .Send(shards_, method, caller, respond);
       });
 }
@@ -130,7 +131,7 @@ void Router::AddMethods(MethodTable& table) {
   table.Unary(fetch_methods::kFetchWithPayloads, executor(), std::bind_front(&Router::Fetch, this));
   AddStream<RoutedFetchStream>(table, fetch_methods::kFetchStreamWithPayloads);
   AddStream<RoutedFetchSession>(table, fetch_methods::kFetchSessionWithPayloads);
-  AddStream<RoutedMember>(table, group_methods::kMember);
+  AddStream<RoutedMemberStream>(table, group_methods::kMember);
   AddStream<RoutedShareSession>(table, share_methods::kShareSessionWithPayloads);
   routes::ToChosenShards([&](const AnyMethod& method) {
     CHECK(table.Names().contains(method.name)) << "the router has no code for " << method.name;

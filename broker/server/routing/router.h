@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "broker/server/fetch/fetch_turns.h"
-#include "broker/server/routing/shard_caller.h"
+#include "broker/server/fetch/fetch_partition_rotation.h"
+#include "broker/server/routing/shard_dispatcher.h"
 #include "broker/server/routing/shard_finder.h"
 #include "broker/server/services/produce_service.h"
 #include "common/network/rpc/fetch_payloads.h"
@@ -26,14 +26,15 @@ namespace conclave::broker {
 // executors have stopped.
 class Router {
  public:
-  // `shards` has the operations of each shard.
+  // `shards` has the table of RPC handlers of each shard.
   Router(BrokerId self, std::vector<const MethodTable*> shards, Executor& executor);
 
-  // Ends the process unless a shard offers exactly the methods whose routes lead to shards. A
-  // broker with one shard calls this, too, so that a wrong route shows on every machine.
+  // Aborts the process unless `methods_of_shard` are exactly the methods that v1::Route assigns to
+  // shards. A broker with one shard has no router but checks this, too, to detect a wrong route
+  // early.
   static void CheckRoutes(std::set<std::string> methods_of_shard);
 
-  // Adds all methods whose routes lead to shards; see v1::Route.
+  // Registers all RPC methods that shards serve; see v1::Route.
   void AddMethods(MethodTable& table);
   void SetImage(const MetadataImage& image) {
     executor().CheckCurrent();
@@ -48,19 +49,20 @@ class Router {
   void Fetch(v1::FetchRequest request, RequestContext caller,
              Responder<fetch_methods::FetchResponse> respond);
 
-  // These functions add a method whose items are split by shard, a method for one coordinator, a
-  // method that joins the lists of all shards, and a stream.
+  // Adds a method whose partitions or groups are split by shard.
   template <class Request, class Response>
   void AddSplit(MethodTable& table, const Method<Request, Response>& method);
+  // Adds a method whose requests go to the shard of one coordinator.
   void AddForCoordinator(MethodTable& table, const AnyMethod& method);
+  // Adds a method that asks all shards and joins their lists.
   void AddList(MethodTable& table, const AnyMethod& method);
   template <class Routed, class In, class Out>
   void AddStream(MethodTable& table, const Method<In, Out>& method);
 
-  ShardCaller shards_;
+  ShardDispatcher shards_;
   ShardFinder finder_;
   ProduceService produce_;
-  FetchTurns turns_;
+  FetchPartitionRotation turns_;
   uint64_t last_stream_ = 0;
   std::map<uint64_t, std::shared_ptr<void>> streams_;
 };

@@ -26,13 +26,13 @@ int ShardFinder::ShardOfTransaction(const std::string& transactional_id) const {
 }
 
 int ShardFinder::ShardOfTransaction(ProducerId producer) const {
-  const Topic* topic = image_.FindTopic(std::string_view(kTransactionStateTopic));
+  const Topic* topic = image_.FindTopic(kTransactionStateTopic);
   if (topic == nullptr || !IsTransactionalProducer(producer)) return AnyShard();
   return ShardOf(PartitionId{topic->id, PartitionIndex(CoordinatorPartitionOf(producer))});
 }
 
 int ShardFinder::ShardOfKey(const char* topic_name, const std::string& key) const {
-  const Topic* topic = image_.FindTopic(std::string_view(topic_name));
+  const Topic* topic = image_.FindTopic(topic_name);
   if (topic == nullptr) return AnyShard();
   const auto partitions = static_cast<int32_t>(topic->partitions.size());
   return ShardOf(

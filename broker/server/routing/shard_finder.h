@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "broker/server/routing/shard_caller.h"
+#include "broker/server/routing/shard_dispatcher.h"
 #include "broker/server/services/partition_lookup.h"
 #include "common/data/metadata/image.h"
 
@@ -15,11 +15,12 @@ namespace conclave::broker {
 // Not thread-safe. `shards` must outlive this object.
 class ShardFinder {
  public:
-  ShardFinder(BrokerId self, const ShardCaller& shards) : self_(self), shards_(shards) {}
+  ShardFinder(BrokerId self, const ShardDispatcher& shards) : self_(self), shards_(shards) {}
 
   void SetImage(const MetadataImage& image) { image_ = image; }
 
-  // `item` is a part of a request, such as a v1::FetchPartition.
+  // Returns the shard of the partition that `item` names. `item` is a part of a request, such as a
+  // v1::FetchPartition.
   template <class Item>
   int ShardOf(const Item& item) const {
     const auto id = ResolvePartition(
@@ -36,7 +37,7 @@ class ShardFinder {
   int ShardOfKey(const char* topic_name, const std::string& key) const;
 
   const BrokerId self_;
-  const ShardCaller& shards_;
+  const ShardDispatcher& shards_;
   MetadataImage image_;
 };
 

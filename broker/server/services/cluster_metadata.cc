@@ -4,7 +4,6 @@
 #include <map>
 #include <string>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 
 namespace conclave::broker {
@@ -14,7 +13,7 @@ namespace {
 constexpr int kMaxMentions = 2;
 
 // Returns the topics of which the broker leads a partition that is not unconfirmed.
-std::set<TopicId> ServedTopics(const MetadataImage& image, const BrokerContact& contact) {
+std::set<TopicId> ServedTopics(const MetadataImage& image, const BrokerConnectivity& contact) {
   std::set<TopicId> topics;
   for (const PartitionId& id : image.PartitionsLedBy(contact.self)) {
     if (!contact.unconfirmed.contains(id)) topics.insert(id.topic);
@@ -23,23 +22,20 @@ std::set<TopicId> ServedTopics(const MetadataImage& image, const BrokerContact& 
 }
 
 absl::Status MayBeOutdated(BrokerId broker, const std::string& topic) {
-  return MakeError(v1::NOT_READY,
-                   absl::StrCat("broker ", broker.value(),
-                                " has lost contact with the cluster, so its metadata of topic \"",
-                                topic, "\" may be outdated; ask another broker"));
+  return MakeError(v1::NOT_READY, "broker ", broker.value(),
+                   " has lost contact with the cluster, so its metadata of topic \"", topic,
+                   "\" may be outdated; ask another broker");
 }
 
 absl::Status TopicNotInMetadata(const std::string& topic) {
-  return MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION,
-                   absl::StrCat("topic \"", topic,
-                                "\" does not exist, or this broker has not received its metadata "
-                                "yet; 'conclave topic create' creates a topic"));
+  return MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION, "topic \"", topic,
+                   "\" does not exist, or this broker has not received its metadata "
+                   "yet; 'conclave topic create' creates a topic");
 }
 
 absl::Status IdNotInMetadata(TopicId id) {
-  return MakeError(v1::UNKNOWN_TOPIC_ID,
-                   absl::StrCat("no topic has the id ", id.ToString(),
-                                ". It was deleted, or this broker does not know it yet"));
+  return MakeError(v1::UNKNOWN_TOPIC_ID, "no topic has the id ", id.ToString(),
+                   ". It was deleted, or this broker does not know it yet");
 }
 
 void FillTopic(const Topic& topic, const std::set<PartitionId>& unconfirmed,
@@ -63,7 +59,7 @@ void FillTopic(const Topic& topic, const std::set<PartitionId>& unconfirmed,
 
 }  // namespace
 
-bool IsCutOff(const MetadataImage& image, const BrokerContact& contact) {
+bool IsCutOff(const MetadataImage& image, const BrokerConnectivity& contact) {
   if (contact.unconfirmed.empty() && !contact.misses_leaders) return false;
   return std::ranges::none_of(image.PartitionsLedBy(contact.self), [&](const PartitionId& id) {
     return !contact.unconfirmed.contains(id) && image.FindPartition(id)->isr.size() > 1;
@@ -71,8 +67,9 @@ bool IsCutOff(const MetadataImage& image, const BrokerContact& contact) {
 }
 
 v1::GetMetadataResponse ClusterMetadata(
-    const MetadataImage& image, const v1::GetMetadataRequest& request, const BrokerContact& contact,
-    std::string_view listener, const std::function<bool(const std::string&)>& may_describe) {
+    const MetadataImage& image, const v1::GetMetadataRequest& request,
+    const BrokerConnectivity& contact, std::string_view listener,
+    const std::function<bool(const std::string&)>& may_describe) {
   v1::GetMetadataResponse response;
   response.set_cluster_id(image.cluster_id().ToBytes());
   response.set_metadata_index(image.position().index.value());
@@ -109,16 +106,15 @@ v1::GetMetadataResponse ClusterMetadata(
         ErrorFromStatus(is_cut_off ? MayBeOutdated(contact.self, name) : TopicNotInMetadata(name));
   };
   if (request.all_topics()) {
-    for (const auto& [id, topic] : image.topics()) {
+    for (const auto& [id, topic] : image.topics_including_deleted()) {
       if (!topic->deletion) add(topic->name, &*topic);
     }
   } else {
-    for (const std::string& name : request.topics())
-      add(name, image.FindTopic(std::string_view(name)));
+    for (const std::string& name : request.topics()) add(name, image.FindTopic(name));
   }
   for (const std::string& bytes : request.topic_ids()) {
     const TopicId id = TopicId::FromBytes(bytes).value_or(TopicId());
-    const Topic* topic = image.FindVisibleTopic(id);
+    const Topic* topic = image.FindTopicById(id);
     add(topic == nullptr ? "" : topic->name, topic);
     v1::TopicMetadata& added = *response.mutable_topics()->rbegin();
     added.set_topic_id(bytes);

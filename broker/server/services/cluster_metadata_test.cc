@@ -89,7 +89,7 @@ TEST_F(ClusterMetadataTest, DescribesAllTopics) {
 TEST_F(ClusterMetadataTest, ABrokerThatIsCutOffDescribesOnlyTopicsThatItServes) {
   v1::GetMetadataRequest request;
   for (const char* name : {"a", "b", "new"}) request.add_topics(name);
-  const BrokerContact contact{BrokerId(2), {{TopicNumber(1), PartitionIndex(1)}}, false};
+  const BrokerConnectivity contact{BrokerId(2), {{TopicNumber(1), PartitionIndex(1)}}, false};
   const v1::GetMetadataResponse response = ClusterMetadata(image_, request, contact);
   EXPECT_EQ(response.topics(0).error().code(), v1::NOT_READY);
   EXPECT_EQ(response.topics(1).partitions(0).leader(), 2);

@@ -10,11 +10,13 @@
 
 namespace conclave::broker {
 
-// Keeps one user from occupying a shard with small batches that expand enormously. Only the time
-// beyond that of ordinary batches counts, because quotas limit the rest. Thread-safe.
+// Keeps one user from occupying a shard with small batches that expand enormously. It counts only
+// the decompression time above the normal time for a batch of that size. Quotas already limit the
+// normal time. Thread-safe.
 class DecompressionLimiter {
  public:
-  // Returns OVERLOADED while the user has had more than half of the shard's time.
+  // Returns OVERLOADED while decompressing the user's batches takes more than half of the shard's
+  // time.
   absl::Status Admit(const std::string& user, MonotonicTime now);
   // Reports how long the check of a compressed batch with `bytes` has taken.
   void Charge(const std::string& user, size_t bytes, Duration took, MonotonicTime now);

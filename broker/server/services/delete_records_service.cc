@@ -11,6 +11,7 @@
 #include "broker/server/services/request_limits.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/base/random/backoff.h"
 #include "common/base/types/time.h"
 #include "common/data/metadata/image.h"
 #include "common/data/metadata/topic_name.h"
@@ -23,29 +24,26 @@ namespace {
 constexpr int32_t kDefaultDeleteTimeoutMs = 30'000;
 constexpr int32_t kLongestTimeoutMs = 5 * 60 * 1000;
 constexpr int64_t kHighWatermark = -1;
-constexpr Duration kFirstMarkerPause = Duration::Milliseconds(5);
-constexpr Duration kLastMarkerPause = Duration::Milliseconds(640);
+constexpr int kMaxMarkerWaits = 8;
+constexpr Backoff kMarkerBackoff(Duration::Milliseconds(5), Duration::Seconds(1));
 
 absl::Status CheckTopic(const MetadataImage& image, const Replica& replica) {
   const std::string& name = replica.topic();
   if (IsInternalTopicName(name)) {
-    return MakeError(v1::INVALID_TOPIC,
-                     absl::StrCat("topic \"", name,
-                                  "\" is an internal topic; the brokers delete its old records "
-                                  "themselves. Nothing was deleted"));
+    return MakeError(v1::INVALID_TOPIC, "topic \"", name,
+                     "\" is an internal topic; the brokers delete its old records "
+                     "themselves. Nothing was deleted");
   }
-  RETURN_IF_ERROR(replica.CheckNotLinked());
-  const Topic* topic = image.FindTopic(replica.id().topic);
+  RETURN_IF_ERROR(replica.metadata().CheckNotLinked());
+  const Topic* topic = image.FindTopicIncludingDeleted(replica.id().topic);
   const auto policy = topic->configs.find("cleanup.policy");
   if (policy != topic->configs.end() && policy->second == "compact") {
     return MakeError(
-        v1::POLICY_VIOLATION,
-        absl::StrCat(
-            "topic \"", name,
-            "\" is compacted (cleanup.policy=compact), so its records cannot be deleted by "
-            "offset. To delete a key, send a record with that key and no value. To delete "
-            "by offset, set cleanup.policy=compact,delete together with retention.ms=-1, so that "
-            "retention does not delete old keys"));
+        v1::POLICY_VIOLATION, "topic \"", name,
+        "\" is compacted (cleanup.policy=compact), so its records cannot be deleted by "
+        "offset. To delete a key, send a record with that key and no value. To delete "
+        "by offset, set cleanup.policy=compact,delete together with retention.ms=-1, so that "
+        "retention does not delete old keys");
   }
   return absl::OkStatus();
 }
@@ -57,29 +55,25 @@ absl::StatusOr<Offset> TargetOf(const Replica& replica, int64_t asked) {
   const Offset stable = replica.last_stable_offset();
   if (asked == kHighWatermark) {
     if (replica.leader()->IsHighWatermarkCurrent()) return stable;
-    return MakeError(v1::OFFSET_NOT_AVAILABLE,
-                     absl::StrCat(replica.name(),
-                                  ": the leader has just been elected and does not know the high "
-                                  "watermark yet; try again"));
+    return MakeError(v1::OFFSET_NOT_AVAILABLE, replica.name(),
+                     ": the leader has just been elected and does not know the high "
+                     "watermark yet; try again");
   }
   if (asked >= 0 && Offset(asked) <= stable) return Offset(asked);
   if (asked >= 0 && Offset(asked) <= high_watermark) {
-    return MakeError(
-        v1::OFFSET_OUT_OF_RANGE,
-        absl::StrCat(replica.name(), ": records before offset ", asked,
+    return MakeError(v1::OFFSET_OUT_OF_RANGE, replica.name(), ": records before offset ", asked,
                      " cannot be deleted, because a transaction is open at offset ", stable.value(),
-                     ". Wait for its end; 'conclave transaction list' shows it"));
+                     ". Wait for its end; 'conclave transaction list' shows it");
   }
-  return MakeError(
-      v1::OFFSET_OUT_OF_RANGE,
-      absl::StrCat(replica.name(), ": records before offset ", asked,
+  return MakeError(v1::OFFSET_OUT_OF_RANGE, replica.name(), ": records before offset ", asked,
                    " cannot be deleted. The log start offset is ", replica.reader().start().value(),
                    " and the high watermark is ", high_watermark.value(),
                    ". Use an offset up to the high watermark, or delete all records "
-                   "with '--before end' (-1 in a request)"));
+                   "with '--before end' (-1 in a request)");
 }
 
-bool ReachesIntoTransaction(const ReplicaSet& replicas, const v1::DeleteRecordsPartition& asked) {
+bool ReachesIntoTransaction(const ReplicaManager& replicas,
+                            const v1::DeleteRecordsPartition& asked) {
   const auto id =
       ResolvePartition(replicas.image(), {asked.topic(), asked.topic_id(), asked.partition()});
   const Replica* replica = id.ok() ? replicas.Find(*id) : nullptr;
@@ -101,9 +95,10 @@ class DeleteRecordsService::Request : public std::enable_shared_from_this<Reques
 
   // A commit returns before its markers are written, so a request that follows it may still find
   // the transaction open. It waits for about a second.
-  void Start(const RequestContext& caller, Duration pause = kFirstMarkerPause) {
+  void Start(const RequestContext& caller, int attempt = 1) {
     Executor& executor = service_.executor_;
-    if (pause > kLastMarkerPause ||
+    const Duration pause = kMarkerBackoff.After(attempt);
+    if (attempt > kMaxMarkerWaits ||
         executor.clock().Now() + pause * 2 > caller.deadline - kDeadlineMargin ||
         std::ranges::none_of(request_.partitions(), [this](const auto& asked) {
           return ReachesIntoTransaction(service_.replicas_, asked);
@@ -111,7 +106,7 @@ class DeleteRecordsService::Request : public std::enable_shared_from_this<Reques
       return Run(caller.deadline, *caller.guard);
     }
     executor.PostAfter(
-        pause, [self = shared_from_this(), caller, pause] { self->Start(caller, pause * 2); });
+        pause, [self = shared_from_this(), caller, attempt] { self->Start(caller, attempt + 1); });
   }
 
  private:
@@ -157,17 +152,15 @@ class DeleteRecordsService::Request : public std::enable_shared_from_this<Reques
     if (!good.ok()) return good;
     if (service_.may_gain_records_(replica.id())) {
       return MakeError(
-          v1::NOT_READY,
-          absl::StrCat(
-              replica.name(),
-              ": an upload to the bucket has not ended yet. Nothing was deleted; try again"));
+          v1::NOT_READY, replica.name(),
+          ": an upload to the bucket has not ended yet. Nothing was deleted; try again");
     }
     ASSIGN_OR_RETURN(const auto before, TargetOf(replica, asked.before_offset()));
     ++waiting_;
     Wait& wait = waits_[static_cast<size_t>(index)];
     wait.id = replica.id();
     wait.before = before;
-    wait.removal = replica.RemoveRecords(
+    wait.removal = replica.requests().RemoveRecords(
         before, [self = shared_from_this(), index](const absl::Status& status) {
           self->Removed(index, status);
         });
@@ -192,7 +185,7 @@ class DeleteRecordsService::Request : public std::enable_shared_from_this<Reques
       Wait& wait = waits_[i];
       if (!wait.removal) continue;
       const ReplicaHandle replica = service_.replicas_.FindForUpdate(wait.id);
-      if (replica) replica->CancelWait(*wait.removal);
+      if (replica) replica->requests().Cancel(*wait.removal);
       wait.removal.reset();
       v1::DeleteRecordsResult& result = *response_.mutable_partitions(static_cast<int>(i));
       if (replica) result.set_log_start_offset(replica->reader().start().value());
@@ -205,18 +198,17 @@ class DeleteRecordsService::Request : public std::enable_shared_from_this<Reques
 
   // Returns an error that explains why the records may still exist on some replicas.
   absl::Status TimedOut(const Replica* replica, Offset before) const {
-    return MakeError(v1::REQUEST_TIMED_OUT,
-                     absl::StrCat("after ", timeout_.milliseconds(), " ms, records before offset ",
-                                  before.value(), " may still exist on some replicas: ",
-                                  ReasonForDelay(replica, before),
-                                  ". Send the request again to continue waiting"));
+    return MakeError(v1::REQUEST_TIMED_OUT, "after ", timeout_.milliseconds(),
+                     " ms, records before offset ", before.value(),
+                     " may still exist on some replicas: ", ReasonForDelay(replica, before),
+                     ". Send the request again to continue waiting");
   }
 
   static std::string ReasonForDelay(const Replica* replica, Offset before) {
     if (replica == nullptr || replica->leader() == nullptr) {
       return "this broker is not the leader of the partition any more";
     }
-    if (replica->tier().LimitsDeletion() && replica->tier().start() < before) {
+    if (replica->metadata().tier.LimitsDeletion() && replica->metadata().tier.start() < before) {
       return "the leader has not stored the deletion in the bucket yet; see 'conclave bucket "
              "status'";
     }
@@ -258,9 +250,8 @@ void DeleteRecordsService::AddMethods(MethodTable& table) {
              Responder<v1::DeleteRecordsResponse> respond) {
         if (request.partitions_size() == 0 ||
             request.partitions_size() > kMostPartitionsPerRequest) {
-          return respond(MakeError(v1::INVALID_REQUEST,
-                                   absl::StrCat("the request must name 1 to ",
-                                                kMostPartitionsPerRequest, " partitions")));
+          return respond(MakeError(v1::INVALID_REQUEST, "the request must name 1 to ",
+                                   kMostPartitionsPerRequest, " partitions"));
         }
         std::make_shared<Request>(*this, std::move(request), std::move(respond))->Start(context);
       });

@@ -7,7 +7,7 @@
 
 #include "absl/status/statusor.h"
 #include "broker/partition/replica/replica.h"
-#include "broker/partition/replica_set.h"
+#include "broker/partition/replica_manager.h"
 #include "common/base/executor/executor.h"
 #include "common/base/types/ids.h"
 #include "common/data/metadata/partition.h"
@@ -22,10 +22,12 @@ namespace conclave::broker {
 // Not thread-safe; use it on the shard's executor. All references must outlive it.
 class DeleteRecordsService {
  public:
-  // See LedTier::MayGainRecords().
+  // Returns true if an unfinished upload to the bucket could make deleted records of the partition
+  // readable again.
   using MayGainRecords = std::function<bool(const PartitionId&)>;
 
-  DeleteRecordsService(ReplicaSet& replicas, Executor& executor, MayGainRecords may_gain_records)
+  DeleteRecordsService(ReplicaManager& replicas, Executor& executor,
+                       MayGainRecords may_gain_records)
       : replicas_(replicas), executor_(executor), may_gain_records_(std::move(may_gain_records)) {}
 
   void AddMethods(MethodTable& table);
@@ -33,7 +35,7 @@ class DeleteRecordsService {
  private:
   class Request;
 
-  ReplicaSet& replicas_;
+  ReplicaManager& replicas_;
   Executor& executor_;
   const MayGainRecords may_gain_records_;
 };

@@ -12,11 +12,9 @@ namespace conclave::broker {
 namespace {
 
 absl::Status UnknownTopic(const std::string& name) {
-  return MakeError(
-      v1::UNKNOWN_TOPIC_OR_PARTITION,
-      absl::StrCat("topic \"", name,
+  return MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION, "topic \"", name,
                    "\" does not exist, or this broker does not know it yet. Create it with "
-                   "'conclave topic create'"));
+                   "'conclave topic create'");
 }
 
 absl::StatusOr<const Topic*> ResolveTopic(const MetadataImage& image, const PartitionName& name) {
@@ -24,59 +22,53 @@ absl::StatusOr<const Topic*> ResolveTopic(const MetadataImage& image, const Part
     if (name.topic.empty()) {
       return MakeError(v1::INVALID_REQUEST, "the request names a partition without a topic");
     }
-    const Topic* topic = image.FindTopic(std::string_view(name.topic));
+    const Topic* topic = image.FindTopic(name.topic);
     if (topic == nullptr) return UnknownTopic(name.topic);
     return topic;
   }
   const auto id = TopicId::FromBytes(name.topic_id);
   if (!id) return MakeError(v1::INVALID_REQUEST, "a topic id must have 16 bytes");
-  const Topic* topic = name.may_be_deleted ? image.FindTopic(*id) : image.FindVisibleTopic(*id);
+  const Topic* topic =
+      name.may_be_deleted ? image.FindTopicIncludingDeleted(*id) : image.FindTopicById(*id);
   if (topic == nullptr) {
-    return MakeError(
-        v1::UNKNOWN_TOPIC_ID,
-        absl::StrCat("no topic has the id ", id->ToString(),
+    return MakeError(v1::UNKNOWN_TOPIC_ID, "no topic has the id ", id->ToString(),
                      name.topic.empty() ? "" : absl::StrCat(" of \"", name.topic, "\""),
-                     ". It was deleted, or this broker does not know it yet"));
+                     ". It was deleted, or this broker does not know it yet");
   }
   if (!name.topic.empty() && topic->name != name.topic) {
-    return MakeError(v1::UNKNOWN_TOPIC_ID,
-                     absl::StrCat("the id ", id->ToString(), " belongs to topic \"", topic->name,
-                                  "\", not to \"", name.topic, "\""));
+    return MakeError(v1::UNKNOWN_TOPIC_ID, "the id ", id->ToString(), " belongs to topic \"",
+                     topic->name, "\", not to \"", name.topic, "\"");
   }
   return topic;
 }
 
-absl::Status NotLeader(const ReplicaSet& replicas, const PartitionId& id, BrokerId self) {
+absl::Status NotLeader(const ReplicaManager& replicas, const PartitionId& id, BrokerId self) {
   const MetadataImage& image = replicas.image();
-  const Topic& topic = *image.FindTopic(id.topic);
+  const Topic& topic = *image.FindTopicIncludingDeleted(id.topic);
   const Partition& partition = *image.FindPartition(id);
   const std::string named = absl::StrCat(topic.name, "-", id.index.value());
   if (partition.leader == kNoBroker) {
-    return MakeError(v1::LEADER_NOT_AVAILABLE,
-                     absl::StrCat(named, " has no leader now", partition.note.empty() ? "" : ": ",
-                                  partition.note));
+    return MakeError(v1::LEADER_NOT_AVAILABLE, named, " has no leader now",
+                     partition.note.empty() ? "" : ": ", partition.note);
   }
   if (partition.leader == self) {
     const LogCreation* creation = replicas.partitions().FindCreation(id);
     if (creation != nullptr && !creation->error.ok()) return creation->error;
     const Replica* replica = replicas.Find(id);
-    if (replica != nullptr && (replica->tier().is_outdated || !replica->ContinuesTier())) {
-      return MakeError(v1::LEADER_NOT_AVAILABLE,
-                       absl::StrCat("broker ", self.value(), " is loading ", named,
-                                    " from the bucket; see 'conclave bucket status'"));
+    if (replica != nullptr &&
+        (replica->metadata().tier.is_outdated || !replica->reader().ContinuesTier())) {
+      return MakeError(v1::LEADER_NOT_AVAILABLE, "broker ", self.value(), " is loading ", named,
+                       " from the bucket; see 'conclave bucket status'");
     }
     // The partition may belong to a shard that is stuck. A router sends the request to another
     // shard then.
     if (replicas.is_serving() && !replicas.scope().IsAssigned(id, &partition)) {
       return MakeError(
-          v1::LEADER_NOT_AVAILABLE,
-          absl::StrCat(
-              "broker ", self.value(), " leads ", named,
-              ", but cannot use its log now. Its disk may hang; see 'conclave cluster health'"));
+          v1::LEADER_NOT_AVAILABLE, "broker ", self.value(), " leads ", named,
+          ", but cannot use its log now. Its disk may hang; see 'conclave cluster health'");
     }
-    return MakeError(
-        v1::LEADER_NOT_AVAILABLE,
-        absl::StrCat("broker ", self.value(), " is becoming the leader of ", named, "; try again"));
+    return MakeError(v1::LEADER_NOT_AVAILABLE, "broker ", self.value(),
+                     " is becoming the leader of ", named, "; try again");
   }
   v1::NodeHint hint;
   hint.set_node_id(partition.leader.value());
@@ -97,15 +89,15 @@ absl::StatusOr<PartitionId> ResolvePartition(const MetadataImage& image,
   ASSIGN_OR_RETURN(const auto topic, ResolveTopic(image, name));
   const auto count = static_cast<int32_t>(topic->partitions.size());
   if (name.partition < 0 || name.partition >= count) {
-    return MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION,
-                     absl::StrCat("topic \"", topic->name, "\" has no partition ", name.partition,
-                                  "; its partitions are 0 to ", count - 1));
+    return MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION, "topic \"", topic->name,
+                     "\" has no partition ", name.partition, "; its partitions are 0 to ",
+                     count - 1);
   }
   return PartitionId{topic->id, PartitionIndex(name.partition)};
 }
 
-absl::StatusOr<const Replica*> FindReplica(const ReplicaSet& replicas, const PartitionName& name,
-                                           Permissions& permissions) {
+absl::StatusOr<const Replica*> FindReplica(const ReplicaManager& replicas,
+                                           const PartitionName& name, Permissions& permissions) {
   RETURN_IF_ERROR(security::CheckNamedTopic(
       replicas.image(), name.topic, name.topic_id,
       [&](const std::string& topic) { return permissions.CheckItem(topic); }));
@@ -113,21 +105,21 @@ absl::StatusOr<const Replica*> FindReplica(const ReplicaSet& replicas, const Par
   return replicas.Find(id);
 }
 
-absl::StatusOr<const Replica*> FindLeader(const ReplicaSet& replicas, const PartitionName& name,
+absl::StatusOr<const Replica*> FindLeader(const ReplicaManager& replicas, const PartitionName& name,
                                           Permissions& permissions) {
   ASSIGN_OR_RETURN(const Replica* const replica, FindReplica(replicas, name, permissions));
   if (replica == nullptr || replica->leader() == nullptr) {
     return NotLeader(replicas, *ResolvePartition(replicas.image(), name), replicas.self());
   }
   if (!replicas.lease().Holds(*replica)) {
-    return MakeError(v1::NOT_LEADER_OR_FOLLOWER,
-                     absl::StrCat("broker ", replicas.self().value(), " does not serve ",
-                                  replica->name(), ": ", replicas.lease().Explanation()));
+    return MakeError(v1::NOT_LEADER_OR_FOLLOWER, "broker ", replicas.self().value(),
+                     " does not serve ", replica->name(), ": ", replicas.lease().Explanation());
   }
   return replica;
 }
 
-absl::StatusOr<ReplicaHandle> FindLeaderForUpdate(ReplicaSet& replicas, const PartitionName& name,
+absl::StatusOr<ReplicaHandle> FindLeaderForUpdate(ReplicaManager& replicas,
+                                                  const PartitionName& name,
                                                   Permissions& permissions) {
   ASSIGN_OR_RETURN(const auto leader, FindLeader(replicas, name, permissions));
   return replicas.FindForUpdate(leader->id());

@@ -6,9 +6,9 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "broker/partition/replica/pending_replicas.h"
+#include "broker/partition/replica/dirty_replica_queue.h"
 #include "broker/partition/replica/replica.h"
-#include "broker/partition/replica_set.h"
+#include "broker/partition/replica_manager.h"
 #include "common/base/types/ids.h"
 #include "common/data/metadata/image.h"
 #include "common/network/rpc/permissions.h"
@@ -29,19 +29,20 @@ struct PartitionName {
 // deleted and created again, or that the id belongs to a topic with another name.
 absl::StatusOr<PartitionId> ResolvePartition(const MetadataImage& image, const PartitionName& name);
 
-// Returns the replica in any role, or nullptr if this shard has none. Errors: those of Permissions
-// and of ResolvePartition().
-absl::StatusOr<const Replica*> FindReplica(const ReplicaSet& replicas, const PartitionName& name,
-                                           Permissions& permissions);
+// Returns the partition's replica, whether or not it is the leader; nullptr if it is not on this
+// shard. Errors: those of Permissions and of ResolvePartition().
+absl::StatusOr<const Replica*> FindReplica(const ReplicaManager& replicas,
+                                           const PartitionName& name, Permissions& permissions);
 
-// Return the replica if the client has the permission of its method for the topic, and this broker
-// is the leader of the partition. Errors: those of Permissions and of ResolvePartition(),
+// These functions return the replica if the client is authorized for the topic, and this broker is
+// the leader of the partition. Errors: those of Permissions and of ResolvePartition(),
 // LEADER_NOT_AVAILABLE, OUT_OF_RESOURCES if the log cannot be created, and NOT_LEADER_OR_FOLLOWER
 // with the address of the leader (KIP-951). The last error has no address if this broker's own
-// leadership is not confirmed; see LeadershipLease.
-absl::StatusOr<const Replica*> FindLeader(const ReplicaSet& replicas, const PartitionName& name,
+// leadership lease has expired; see LeadershipLease.
+absl::StatusOr<const Replica*> FindLeader(const ReplicaManager& replicas, const PartitionName& name,
                                           Permissions& permissions);
-absl::StatusOr<ReplicaHandle> FindLeaderForUpdate(ReplicaSet& replicas, const PartitionName& name,
+absl::StatusOr<ReplicaHandle> FindLeaderForUpdate(ReplicaManager& replicas,
+                                                  const PartitionName& name,
                                                   Permissions& permissions);
 
 // Compares the leader epoch that a client has sent with the current one (KIP-320). Returns

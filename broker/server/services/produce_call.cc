@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/metadata/topic_name.h"
@@ -25,12 +24,11 @@ absl::Status NotLeaderAnyMore() {
 }
 
 absl::Status UnknownProducer(const Replica& replica, const BatchHeader& header) {
-  return MakeError(
-      v1::UNKNOWN_PRODUCER_ID,
-      absl::StrCat(replica.name(), " does not know producer ", header.producer_id.value(),
-                   ", whose batch starts at sequence ", header.base_sequence,
+  return MakeError(v1::UNKNOWN_PRODUCER_ID, replica.name(), " does not know producer ",
+                   header.producer_id.value(), ", whose batch starts at sequence ",
+                   header.base_sequence,
                    " instead of 0. Send the earlier batches first, or begin a new epoch with "
-                   "InitProducerId"));
+                   "InitProducerId");
 }
 
 // An earlier batch may have failed its verification. This one must not overtake it (KAFKA-14904).
@@ -54,7 +52,7 @@ absl::Status CheckDuplicate(const Replica& replica, Offset original,
 // The permission is checked for the transactional id, so the producer id must belong to that.
 // Otherwise a user could write into the transaction of another.
 bool ContinuesTransaction(const Replica& replica, const BatchHeader& header,
-                          const std::string& transactional_id, const VerificationQueue& queue) {
+                          const std::string& transactional_id, const TransactionVerifier& queue) {
   const auto* open = replica.log().transactions().FindOpen(header.producer_id);
   return open != nullptr && open->epoch == header.producer_epoch &&
          queue.IsOwner(transactional_id, header.producer_id);
@@ -195,7 +193,7 @@ absl::Status ProduceCall::Accept(Replica& replica, const ProducedBatch& batch, i
     return batch.header.is_transactional() ? StoreInTransaction(replica, batch, index)
                                            : Store(replica, batch, index);
   }
-  // In a longer queue, requests would time out just as the worker has converted their batches.
+  // In a longer queue, requests would time out just as the compressor has converted their batches.
   if (request_.acks() != v1::ACKS_NONE &&
       queue->WaitingTimeOf(replica.id()) > Duration::Milliseconds(TimeoutMs()) / 4) {
     return MakeError(v1::OVERLOADED,
@@ -235,11 +233,11 @@ absl::Status ProduceCall::StoreInTransaction(Replica& replica, const ProducedBat
                                              int index) {
   const std::string& id = request_.transactional_id();
   // A batch that is refused or is a duplicate is not appended, so it needs no verification.
-  using Kind = log::Classification::Kind;
+  using Kind = log::SequenceCheck::Kind;
   const Kind kind = replica.log().Classify(batch.header).kind;
   const bool is_new =
       kind == Kind::kNew || (kind == Kind::kUnknownProducer && request_.partitions_are_added());
-  VerificationQueue& queue = *context_.verifications;
+  TransactionVerifier& queue = *context_.verifications;
   if ((!is_new || ContinuesTransaction(replica, batch.header, id, queue)) &&
       !queue.Has(id, batch.header.producer_id, replica.id())) {
     return Store(replica, batch, index);
@@ -256,7 +254,7 @@ absl::Status ProduceCall::StoreInTransaction(Replica& replica, const ProducedBat
   return absl::OkStatus();
 }
 
-void ProduceCall::Verified(int index, const VerificationQueue::Result& result) {
+void ProduceCall::Verified(int index, const TransactionVerifier::Result& result) {
   // The request has timed out.
   if (answer_ == nullptr) return;
   Wait& wait = waits_[static_cast<size_t>(index)];
@@ -284,15 +282,15 @@ absl::Status ProduceCall::CheckTransaction(const Replica& replica, const BatchHe
     return absl::OkStatus();
   }
   return MakeError(
-      v1::COORDINATOR_NOT_AVAILABLE,
-      absl::StrCat(
-          replica.name(), ": a transaction of producer ", header.producer_id.value(),
-          " has ended while these records were waiting. They were not stored. Send them again"));
+      v1::COORDINATOR_NOT_AVAILABLE, replica.name(), ": a transaction of producer ",
+      header.producer_id.value(),
+      " has ended while these records were waiting. They were not stored. Send them again");
 }
 
 absl::Status ProduceCall::Store(Replica& replica, const ProducedBatch& batch, int index) {
   // A producer with acks=0 would not learn of a refusal. Its stream stops reading instead.
-  if (request_.acks() != v1::ACKS_NONE && replica.waiting_bytes() >= WaitingAppends::kMaxBytes) {
+  if (request_.acks() != v1::ACKS_NONE &&
+      replica.appender().waiting().bytes() >= WaitingAppends::kMaxBytes) {
     return MakeError(v1::OVERLOADED, replica.name() +
                                          ": too many records wait for the disk of the leader. "
                                          "These records were not stored. Send them again");
@@ -302,10 +300,10 @@ absl::Status ProduceCall::Store(Replica& replica, const ProducedBatch& batch, in
   wait.id = replica.id();
   wait.unappended.push_back(batch);
   const auto self = shared_from_this();
-  if (AppendAndAwait(replica, batch.header, request_.acks(),
-                     std::bind_front(&ProduceCall::Prepare, self, index),
-                     std::bind_front(&ProduceCall::Appended, self, index),
-                     std::bind_front(&ProduceCall::Completed, self, index))) {
+  if (replica.appender().AppendAndAwait(batch.header, request_.acks(),
+                                        std::bind_front(&ProduceCall::Prepare, self, index),
+                                        std::bind_front(&ProduceCall::Appended, self, index),
+                                        std::bind_front(&ProduceCall::Completed, self, index))) {
     unappended_bytes_ += batch.bytes.size();
   }
   return absl::OkStatus();
@@ -315,39 +313,40 @@ absl::StatusOr<PreparedAppend> ProduceCall::Prepare(int index, const Replica& re
   // The request has timed out, and its response says that the records were not stored.
   if (answer_ == nullptr) return absl::CancelledError();
   ProducedBatch& batch = waits_[static_cast<size_t>(index)].unappended.front();
-  const log::Classification known = replica.log().Classify(batch.header);
+  const log::SequenceCheck known = replica.log().Classify(batch.header);
   if (!known.status.ok()) return known.status;
-  if (known.kind == log::Classification::Kind::kUnknownProducer &&
+  if (known.kind == log::SequenceCheck::Kind::kUnknownProducer &&
       waits_[static_cast<size_t>(index)].is_strict) {
     return UnknownProducer(replica, batch.header);
   }
-  if (known.kind == log::Classification::Kind::kDuplicate) {
+  if (known.kind == log::SequenceCheck::Kind::kDuplicate) {
     RETURN_IF_ERROR(
         CheckDuplicate(replica, known.duplicate_of, context_.undelete_epoch_of(replica.id())));
     return log::AppendResult{known.duplicate_of, known.duplicate_last + 1, /*duplicate=*/true};
   }
   if (batch.header.is_transactional()) {
     // A producer of Kafka's first protocol continues its sequence, even after it has expired here.
-    if (known.kind == log::Classification::Kind::kUnknownProducer &&
+    if (known.kind == log::SequenceCheck::Kind::kUnknownProducer &&
         !request_.partitions_are_added())
       return MissingFirstBatch(replica, batch.header);
     RETURN_IF_ERROR(CheckTransaction(replica, batch.header, index));
   }
+  // A link may have taken the topic over while the batch was waiting.
+  RETURN_IF_ERROR(replica.metadata().CheckNotLinked());
   return std::move(batch.bytes);
 }
 
 absl::Status ProduceCall::CheckTopicAndAcks(const Replica& replica) const {
   const std::string& topic = replica.topic();
   if (IsInternalTopicName(topic)) {
-    return MakeError(v1::INVALID_TOPIC, absl::StrCat("only the brokers write to topic \"", topic,
-                                                     "\". Use another topic"));
+    return MakeError(v1::INVALID_TOPIC, "only the brokers write to topic \"", topic,
+                     "\". Use another topic");
   }
-  RETURN_IF_ERROR(replica.CheckNotLinked());
+  RETURN_IF_ERROR(replica.metadata().CheckNotLinked());
   if (!v1::Acks_IsValid(request_.acks())) {
-    return MakeError(v1::INVALID_REQUIRED_ACKS,
-                     absl::StrCat("the value ", static_cast<int>(request_.acks()),
-                                  " for acks is unknown; use all, 1 (only the leader) or 0 (no "
-                                  "response)"));
+    return MakeError(v1::INVALID_REQUIRED_ACKS, "the value ", static_cast<int>(request_.acks()),
+                     " for acks is unknown; use all, 1 (only the leader) or 0 (no "
+                     "response)");
   }
   return absl::OkStatus();
 }
@@ -397,28 +396,27 @@ void ProduceCall::TimeOut(int32_t timeout_ms) {
     for (const RecompressionQueue::Ticket ticket : waits_[i].recompressing)
       context_.recompressions->Cancel(waits_[i].id, ticket);
     if (!std::exchange(waits_[i].unappended, {}).empty() || !waits_[i].recompressing.empty()) {
-      *response_.mutable_partitions(static_cast<int>(i))->mutable_error() =
-          ErrorFromStatus(MakeError(
-              v1::REQUEST_TIMED_OUT,
-              absl::StrCat(!waits_[i].recompressing.empty() ? "the thread for compression.type"
-                           : request_.transactional_id().empty()
-                               ? "the disk of the leader"
-                               : "the disk of the leader or the transaction coordinator",
-                           " was not ready for the records within ", timeout_ms,
-                           " ms. They were not stored. Send them again")));
+      *response_.mutable_partitions(static_cast<int>(i))->mutable_error() = ErrorFromStatus(
+          MakeError(v1::REQUEST_TIMED_OUT,
+                    !waits_[i].recompressing.empty() ? "the thread for compression.type"
+                    : request_.transactional_id().empty()
+                        ? "the disk of the leader"
+                        : "the disk of the leader or the transaction coordinator",
+                    " was not ready for the records within ", timeout_ms,
+                    " ms. They were not stored. Send them again"));
     }
     if (!waits_[i].append) continue;
     if (const ReplicaHandle replica = context_.find_replica(waits_[i].id)) {
-      replica->CancelWait(*waits_[i].append);
+      replica->requests().Cancel(*waits_[i].append);
     }
     waits_[i].append.reset();
-    *response_.mutable_partitions(static_cast<int>(i))->mutable_error() = ErrorFromStatus(MakeError(
-        v1::REQUEST_TIMED_OUT,
-        absl::StrCat("the leader has stored the records, but not enough in-sync replicas had "
-                     "them within ",
-                     timeout_ms,
-                     " ms. They may still be committed. An idempotent producer can send them "
-                     "again safely")));
+    *response_.mutable_partitions(static_cast<int>(i))->mutable_error() = ErrorFromStatus(
+        MakeError(v1::REQUEST_TIMED_OUT,
+                  "the leader has stored the records, but not enough in-sync replicas had "
+                  "them within ",
+                  timeout_ms,
+                  " ms. They may still be committed. An idempotent producer can send them "
+                  "again safely"));
   }
   waiting_ = 0;
   Finish();

@@ -11,14 +11,14 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "broker/partition/replica/append_and_await.h"
-#include "broker/partition/replica/pending_replicas.h"
+#include "broker/partition/replica/dirty_replica_queue.h"
+#include "broker/partition/replica/log_appender.h"
 #include "broker/partition/replica/replica.h"
-#include "broker/partition/streams/copy_pace.h"
+#include "broker/partition/replication/catch_up_rate_controller.h"
 #include "broker/server/services/decompression_limiter.h"
 #include "broker/server/services/partition_lookup.h"
 #include "broker/server/services/recompression_queue.h"
-#include "broker/server/services/verification_queue.h"
+#include "broker/server/services/transaction_verifier.h"
 #include "common/base/buffer/buffer.h"
 #include "common/base/executor/executor.h"
 #include "common/data/record/batch_check.h"
@@ -36,29 +36,29 @@ namespace conclave::broker {
 class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
  public:
   struct Context {
-    // See FindLeaderForUpdate() and ReplicaSet::FindForUpdate().
+    // Returns the partition's leader replica for writing, or an error of FindLeaderForUpdate().
     std::function<absl::StatusOr<ReplicaHandle>(const PartitionName&, Permissions&)> find_leader;
     std::function<ReplicaHandle(const PartitionId&)> find_replica;
-    // Returns PartitionRecord.undelete_epoch.
+    // Returns the leader epoch that began when the deleted topic was last restored, if it ever was.
     std::function<std::optional<LeaderEpoch>(const PartitionId&)> undelete_epoch_of;
     Executor& executor;
-    // Only tests without transactions leave this out.
-    VerificationQueue* verifications = nullptr;
-    // This may be missing only in tests whose topics have no compression.type.
+    // Verifies transactional batches with their coordinator. Only tests may leave it nullptr.
+    TransactionVerifier* verifications = nullptr;
+    // Converts batches to their topic's compression.type. Only tests may leave it nullptr.
     RecompressionQueue* recompressions = nullptr;
-    // The call reports to this object how long a request with acks=all took. May be nullptr.
-    CopyPace* copy_pace = nullptr;
+    // Receives the latency of each request with acks=all. May be nullptr.
+    CatchUpRateController* copy_pace = nullptr;
     std::shared_ptr<DecompressionLimiter> decompressions = std::make_shared<DecompressionLimiter>();
   };
   using Answer = std::function<void(v1::ProduceResponse)>;
 
-  // Calls `answer` once, possibly before this returns. `context` must exist until then. Returns the
-  // size of the batches that wait in memory until their logs can take them. `user` comes from
-  // AccountOf().
+  // Handles a produce request, and calls `answer` once, possibly before returning. `context` must
+  // exist until then. Returns the bytes of the batches that could not be appended at once. `user`
+  // is the client's name for resource limits, from AccountOf().
   static size_t Start(const Context& context, produce_methods::ProduceRequest request,
                       Permissions& permissions, Answer answer, std::string user = {});
 
-  // Use Start() instead.
+  // Do not call this constructor directly; Start() creates the object.
   ProduceCall(const Context& context, produce_methods::ProduceRequest request, Answer answer);
 
  private:
@@ -72,7 +72,7 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
     std::vector<ProducedBatch> unappended;
     // The transaction that the coordinator has verified for this partition.
     std::optional<int32_t> transaction_number;
-    // See ProduceRequest.strict_first_sequence.
+    // If true, the first batch of an unknown producer must have sequence number 0.
     bool is_strict = false;
   };
 
@@ -81,8 +81,8 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
   // acks=all, Completed() sets the base offset later.
   absl::Status ProduceOne(const v1::ProducePartition& partition, int index,
                           Permissions& permissions);
-  // Calls CheckProduced(), unless the checks of this request or of its user have taken too long
-  // already.
+  // Validates the batch with CheckProduced(), unless this request or its user has used up the time
+  // allowed for validation.
   absl::StatusOr<ProducedBatch> CheckInTime(const Buffer& batch, const ProduceLimits& limits);
   absl::Status CheckTopicAndAcks(const Replica& replica) const;
   absl::Status CheckTransactionalRequest(Permissions& permissions) const;
@@ -91,11 +91,13 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
   void Recompressed(int index, const absl::StatusOr<ProducedBatch>& batch);
   // Stores a transactional batch, if necessary after its verification.
   absl::Status StoreInTransaction(Replica& replica, const ProducedBatch& batch, int index);
-  void Verified(int index, const VerificationQueue::Result& result);
-  // Returns OK if a marker is certain to follow the batch, if it is appended now.
+  void Verified(int index, const TransactionVerifier::Result& result);
+  // Returns OK if the batch's transaction has not ended in this partition, so that a commit or
+  // abort marker will follow the batch.
   absl::Status CheckTransaction(const Replica& replica, const BatchHeader& header, int index) const;
   absl::Status Store(Replica& replica, const ProducedBatch& batch, int index);
-  // These three are the callbacks of AppendAndAwait() for the oldest waiting batch of a partition.
+  // Prepare(), Appended() and Completed() are the callbacks of AppendAndAwait() for the oldest
+  // waiting batch of a partition.
   absl::StatusOr<PreparedAppend> Prepare(int index, const Replica& replica);
   void Appended(int index, const absl::StatusOr<AppendedBatch>& appended);
   void Completed(int index, const absl::Status& status);
@@ -112,10 +114,10 @@ class ProduceCall : public std::enable_shared_from_this<ProduceCall> {
   std::string user_;
   v1::ProduceResponse response_;
   std::vector<Wait> waits_;
-  // Counts the batches without a result, and Run() until it has started all of them.
+  // The number of batches without a result, plus 1 while Run() is still starting batches.
   int waiting_ = 1;
   size_t unappended_bytes_ = 0;
-  // The time of all checks of batches, and of the longest one.
+  // The total time spent on validating the batches of this request.
   Duration check_time_;
   Duration longest_check_;
   std::optional<TimerId> timer_;

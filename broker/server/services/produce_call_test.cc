@@ -22,7 +22,7 @@ class ProduceCallTest : public testing::Test {
 
   ProduceCallTest() {
     world_.AppendCommitted(replica_, 0);
-    replica_.SetConfig(ResolveTopicConfig({{"segment.bytes", "1024"}}, 1));
+    SetTopicConfig(replica_, ResolveTopicConfig({{"segment.bytes", "1024"}}, 1));
   }
 
   // The result is set when the response arrives.
@@ -134,9 +134,13 @@ TEST_F(ProduceCallTest, WhenTooManyBytesWaitOnlyProducersThatGetAnAnswerAreRefus
   Produce(v1::ACKS_LEADER, kLarge);
   world_.files.Pause();
   const Buffer batch = log_testing::MakeBatch(kLarge);
-  ASSERT_FALSE(replica_.CanAppend(log_testing::HeaderOf(batch), batch.size()));
-  replica_.AppendLater(log_testing::HeaderOf(batch), WaitingAppends::kMaxBytes,
-                       [](const absl::Status&) {});
+  const auto is_ready = [&] {
+    return replica_.log().PrepareLeaderAppend(log_testing::HeaderOf(batch), batch.size(),
+                                              world_.clock.WallNow());
+  };
+  ASSERT_FALSE(is_ready());
+  replica_.appender().waiting().Add(WaitingAppends::kMaxBytes, is_ready,
+                                    [](const absl::Status&) {});
   EXPECT_EQ(Produce(v1::ACKS_LEADER)->error().code(), v1::OVERLOADED);
   Produce(v1::ACKS_NONE);
   world_.files.Resume();

@@ -22,7 +22,7 @@ v1::ErrorCode FirstError(const v1::ProduceResponse& response) {
   return v1::NONE;
 }
 
-ProduceService::Produce ProduceTo(ReplicaSet& replicas, VerificationQueue& verifications,
+ProduceService::Produce ProduceTo(ReplicaManager& replicas, TransactionVerifier& verifications,
                                   RecompressionQueue& recompressions, Executor& executor) {
   const auto context = std::make_shared<const ProduceCall::Context>(ProduceCall::Context{
       .find_leader =
@@ -48,7 +48,7 @@ ProduceService::Produce ProduceTo(ReplicaSet& replicas, VerificationQueue& verif
 
 }  // namespace
 
-ProduceService::ProduceService(ReplicaSet& replicas, VerificationQueue& verifications,
+ProduceService::ProduceService(ReplicaManager& replicas, TransactionVerifier& verifications,
                                RecompressionQueue& recompressions, Executor& executor)
     : ProduceService(ProduceTo(replicas, verifications, recompressions, executor), executor) {}
 

@@ -6,7 +6,7 @@
 #include <map>
 #include <memory>
 
-#include "broker/partition/replica_set.h"
+#include "broker/partition/replica_manager.h"
 #include "broker/server/services/produce_call.h"
 #include "broker/server/services/produce_stream.h"
 #include "common/base/budget/fair_budget.h"
@@ -22,14 +22,14 @@ namespace conclave::broker {
 // Not thread-safe; use it on `executor`. All references must outlive it.
 class ProduceService {
  public:
-  // Handles one request like ProduceCall::Start().
+  // Handles one produce request. Returns the bytes that could not be appended at once.
   using Produce = std::function<size_t(produce_methods::ProduceRequest, const RequestContext&,
                                        ProduceCall::Answer)>;
 
   ProduceService(Produce produce, Executor& executor)
       : produce_(std::move(produce)), executor_(executor) {}
-  // Appends to the logs of `replicas`.
-  ProduceService(ReplicaSet& replicas, VerificationQueue& verifications,
+  // Creates a service that appends the produced batches to the logs of `replicas`.
+  ProduceService(ReplicaManager& replicas, TransactionVerifier& verifications,
                  RecompressionQueue& recompressions, Executor& executor);
 
   void AddMethods(MethodTable& table);
@@ -39,7 +39,7 @@ class ProduceService {
 
   const Produce produce_;
   Executor& executor_;
-  // The statistics of the stream method, in which each request counts.
+  // The statistics of the streaming produce method. Each request on a stream counts separately.
   std::shared_ptr<MethodStatistics> statistics_;
   uint64_t last_stream_ = 0;
   std::map<uint64_t, std::shared_ptr<ProduceStream>> streams_;

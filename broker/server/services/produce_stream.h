@@ -24,13 +24,13 @@ namespace conclave::broker {
 class ProduceStream : public MessageHandler<produce_methods::ProduceRequest> {
  public:
   using Stream = TypedServerStream<produce_methods::ProduceRequest, v1::ProduceResponse>;
-  // Handles one request like ProduceCall::Start().
+  // Handles one produce request. Returns the bytes that could not be appended at once.
   using Produce = std::function<size_t(produce_methods::ProduceRequest, ProduceCall::Answer)>;
 
   // The broker stops reading requests from a stream while this many of them have no response yet.
   static constexpr int kMaxUnanswered = 256;
-  // The stream also stops reading while this many bytes of its requests wait for new segments or
-  // for other shards.
+  // The broker stops reading from a stream while this many bytes of the stream's requests wait for
+  // new segments or for other shards.
   static constexpr size_t kMaxUnappendedBytes = size_t{8} << 20;
 
   // `on_closed` may destroy this object.
@@ -59,8 +59,8 @@ class ProduceStream : public MessageHandler<produce_methods::ProduceRequest> {
   bool reading_ = true;
   int unanswered_ = 0;
   uint64_t last_request_ = 0;
-  // The bytes that unanswered requests have left waiting, by the number of the request, and their
-  // sum.
+  // Maps the number of an unanswered request to the size of its batches that could not be appended
+  // at once.
   std::map<uint64_t, size_t> unappended_;
   size_t unappended_bytes_ = 0;
   bool half_closed_ = false;

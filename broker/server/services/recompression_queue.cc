@@ -8,8 +8,8 @@ namespace conclave::broker {
 namespace {
 
 constexpr size_t kTurnBytes = 256 << 10;
-// A turn is one task of the worker. A second turn keeps the worker busy while the shard handles the
-// result of the first.
+// A turn is one task of the compressor. A second turn keeps the compressor busy while the shard
+// handles the result of the first.
 constexpr int kMaxRunningTurns = 2;
 
 bool HasOtherCodec(const BatchHeader& header, const TopicConfig& config) {
@@ -74,7 +74,7 @@ void RecompressionQueue::StartTurn(const PartitionId& id, Lane& lane) {
     bytes += job.wanted && job.was_compressed ? kTurnBytes : job.bytes;
   }
   ++running_turns_;
-  worker_.Post([this, id, jobs = std::move(jobs)]() mutable {
+  compressor_.Post([this, id, jobs = std::move(jobs)]() mutable {
     for (Job& job : jobs) Convert(job);
     executor_.Post(
         [this, id, jobs = std::move(jobs)]() mutable { FinishTurn(id, std::move(jobs)); });

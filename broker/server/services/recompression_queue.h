@@ -17,9 +17,9 @@
 
 namespace conclave::broker {
 
-// Converts produced batches to the compression.type of their topics. A worker does that, so the
-// shard keeps serving its other partitions. The batches of a partition keep their order, and the
-// partitions take turns.
+// Converts produced batches to the compression.type of their topics. A separate thread, the
+// compressor, does the work, so the shard keeps serving its other partitions. The batches of a
+// partition keep their order, and the partitions are served round-robin.
 //
 // Not thread-safe; use it on `executor`. Destroy it after both executors have stopped.
 class RecompressionQueue {
@@ -33,19 +33,21 @@ class RecompressionQueue {
     size_t waiting_bytes = 0;
   };
 
-  RecompressionQueue(Executor& executor, Executor& worker) : executor_(executor), worker_(worker) {}
+  RecompressionQueue(Executor& executor, Executor& compressor)
+      : executor_(executor), compressor_(compressor) {}
 
   // Returns true if a batch must pass through the queue: it has another codec than its topic wants,
   // or earlier batches of its partition wait.
   bool IsNeeded(const PartitionId& id, const BatchHeader& header, const TopicConfig& config) const;
-  // Calls `done` in a later task. Its errors are those of RecompressBatch().
+  // Queues a batch for conversion. In a later task, `done` gets the converted batch or an error of
+  // RecompressBatch().
   Ticket Add(const PartitionId& id, ProducedBatch batch, const TopicConfig& config, Done done);
-  // Removes a batch without calling its callback, unless the worker has it already. The queue has
-  // no limit of its own, so call this when the memory of the batch no longer counts for its
-  // request.
+  // Removes a batch without calling its callback, unless the compressor thread has the batch
+  // already. Call this when the request releases its memory reservation, because nothing else
+  // limits the size of the queue.
   void Cancel(const PartitionId& id, Ticket ticket);
 
-  // Returns how long the oldest batch of a partition has waited for the worker.
+  // Returns how long the oldest batch of a partition has waited for the compressor.
   Duration WaitingTimeOf(const PartitionId& id) const;
   const Counters& counters() const { return counters_; }
 
@@ -54,24 +56,26 @@ class RecompressionQueue {
     absl::StatusOr<ProducedBatch> batch;
     size_t bytes = 0;
     bool was_compressed = false;
-    // Absent: the batch only waits for earlier ones.
+    // The target compression; nullopt if the batch needs no conversion and is queued only to keep
+    // its order.
     std::optional<CompressionConfig> wanted;
     size_t max_bytes = 0;
     MonotonicTime added_at;
     Done done;
   };
-  // The jobs of one partition that the worker does not have yet.
+  // The batches of one partition that still wait for the compressor thread.
   using Lane = std::map<Ticket, Job>;
 
   void StartTurns();
   void StartTurn(const PartitionId& id, Lane& lane);
-  // Runs on the worker.
+  // Recompresses the batch of `job`. Runs on the compressor thread.
   static void Convert(Job& job);
   void FinishTurn(const PartitionId& id, std::vector<Job> finished);
 
   Executor& executor_;
-  Executor& worker_;
-  // Each of these partitions has a turn at the worker, or is in `next_`.
+  Executor& compressor_;
+  // The waiting jobs by partition. Each partition is either being served by the compressor thread,
+  // or waits in `next_`.
   std::map<PartitionId, Lane> lanes_;
   std::deque<PartitionId> next_;
   int running_turns_ = 0;

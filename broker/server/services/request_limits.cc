@@ -1,6 +1,5 @@
 #include "broker/server/services/request_limits.h"
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 
 namespace conclave::broker {
@@ -10,8 +9,8 @@ absl::Status CheckFetchRequest(const v1::FetchRequest& request) {
     return MakeError(v1::INVALID_REQUEST, "a fetch request must name at least one partition");
   }
   if (request.partitions_size() > kMostPartitionsPerRequest) {
-    return MakeError(v1::INVALID_REQUEST, absl::StrCat("a fetch request can name at most ",
-                                                       kMostPartitionsPerRequest, " partitions"));
+    return MakeError(v1::INVALID_REQUEST, "a fetch request can name at most ",
+                     kMostPartitionsPerRequest, " partitions");
   }
   return absl::OkStatus();
 }

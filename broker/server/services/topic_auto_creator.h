@@ -20,11 +20,12 @@ namespace conclave::broker {
 // Not thread-safe. Destroy it after its executor has stopped.
 class TopicAutoCreator {
  public:
-  // The number of creations that may be in progress. Clients ask again for the other topics.
+  // The maximum number of topics being created at a time. Further topics are skipped until a client
+  // asks for them again.
   static constexpr size_t kMaxInProgress = 100;
 
   using Done = std::function<void(absl::StatusOr<v1::CreateTopicsResponse>)>;
-  // Sends a request to the controller in the name of a client, and calls `Done` later.
+  // Sends a request to the controller on behalf of a client, and calls `Done` later.
   using Forward = std::function<void(v1::CreateTopicsRequest, const RequestContext&, Done)>;
 
   TopicAutoCreator(int32_t partitions, Forward forward)

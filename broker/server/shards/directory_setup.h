@@ -14,17 +14,17 @@
 
 namespace conclave::broker {
 
-// The threads of one shard. Only the first one belongs to this shard alone; the shards of a
-// directory may share the others.
+// The threads of one shard. Only `partitions` belongs to this shard alone; the shards of a
+// directory may share the other threads.
 struct ShardExecutors {
-  // Owns the partitions of the shard.
+  // The only thread that may access the partitions of the shard.
   Executor* partitions = nullptr;
   // Runs blocking work that takes long, such as checkpoints and compaction.
   Executor* background = nullptr;
   // The threads that read records from files; at least one.
   std::vector<Executor*> readers;
   // The threads that create, truncate and delete the files of partitions.
-  FileWorkQueue::Workers file_workers;
+  FileWorkQueue::IoThreads file_threads;
   // Converts batches to the compression.type of their topics.
   Executor* compressor = nullptr;
 };
@@ -35,13 +35,14 @@ struct ShardExecutors {
 struct DirectorySetup {
   std::string path;
   // The id of the directory, which the caller has checked and locked. If the directory is offline,
-  // this has the reason, and the other fields are not used.
+  // this field holds the error, and the other fields are not used.
   absl::StatusOr<DirectoryId> id;
   FileSystem* fs = nullptr;
   SyncRunner* syncs = nullptr;
   // There must be at least one shard.
   std::vector<ShardExecutors> shards = {};
-  // These are only reported, to clients and to the balancer; see v1::DirectoryDescription.
+  // The size and the id of the file system. The broker only reports them to clients and to the
+  // balancer.
   uint64_t total_bytes = 0;
   uint64_t file_system = 0;
   // The directory to which `path` is relative. Empty: the working directory of the process.

@@ -6,8 +6,10 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "broker/server/bucket/tier_reads.h"
 #include "broker/server/routing/router.h"
-#include "broker/server/shares/share_service.h"
+#include "broker/server/share/share_service.h"
+#include "common/base/error/coroutine_macros.h"
 #include "common/base/types/ids.h"
 #include "common/data/metadata/partition.h"
 
@@ -15,9 +17,9 @@ namespace conclave::broker {
 namespace {
 
 // Returns only the options that come from settings.
-ReplicaSet::Options ConfiguredOptions(const BrokerConfig& config, int count) {
+ReplicaManager::Options ConfiguredOptions(const BrokerConfig& config, int count) {
   const auto shards = static_cast<size_t>(count);
-  ReplicaSet::Options options;
+  ReplicaManager::Options options;
   options.replica_lag_time_max = config.replica_lag_time_max;
   options.file_delete_delay = config.file_delete_delay;
   options.retention_check_interval = config.retention_check_interval;
@@ -33,9 +35,9 @@ ReplicaSet::Options ConfiguredOptions(const BrokerConfig& config, int count) {
   return options;
 }
 
-ReplicaSet::Options ReplicaOptionsOf(const Shard::Context& context, int number,
-                                     const ShardScope& scope) {
-  ReplicaSet::Options options = ConfiguredOptions(context.config, context.shards);
+ReplicaManager::Options ReplicaOptionsOf(const Shard::Context& context, int number,
+                                         const ShardScope& scope) {
+  ReplicaManager::Options options = ConfiguredOptions(context.config, context.shards);
   options.cluster_id = context.cluster_id;
   options.shard = scope;
   options.number = number;
@@ -45,10 +47,10 @@ ReplicaSet::Options ReplicaOptionsOf(const Shard::Context& context, int number,
   return options;
 }
 
-ReplicaSet::Environment ReplicaEnvironmentOf(const Shard::Context& context, int number,
-                                             const DirectorySetup& setup, int index,
-                                             FailoverCaller& controllers,
-                                             const Shard::Events& events) {
+ReplicaManager::Environment ReplicaEnvironmentOf(const Shard::Context& context, int number,
+                                                 const DirectorySetup& setup, int index,
+                                                 FailoverCaller& controllers,
+                                                 const Shard::Events& events) {
   const ShardExecutors& executors = setup.shards[static_cast<size_t>(index)];
   return {.transport = context.transport,
           .executor = *executors.partitions,
@@ -56,12 +58,24 @@ ReplicaSet::Environment ReplicaEnvironmentOf(const Shard::Context& context, int 
           .fs = *setup.fs,
           .syncs = *setup.syncs,
           .readers = executors.readers,
-          .file_workers = executors.file_workers,
+          .file_threads = executors.file_threads,
           .random = context.random.Fork(absl::StrCat("replicas ", number)),
           .controllers = controllers,
           .on_failed = events.on_failed,
           .on_report = events.on_report,
           .on_unconfirmed = events.on_unconfirmed};
+}
+
+// Implements LeadershipContext::read_tier.
+Future<absl::StatusOr<Buffer>> ReadVisibleBatches(BucketService& bucket, Executor& executor,
+                                                  const MetadataImage& image,
+                                                  const Replica& replica, Offset from,
+                                                  size_t max_bytes) {
+  CO_ASSIGN_OR_RETURN(
+      const auto found,
+      co_await ReadTier(bucket, executor, image.bucket().record().id(), replica.id(),
+                        replica.metadata().tier.pointer, from, max_bytes));
+  co_return found.aborted.Hide(found.read.batches);
 }
 
 transaction::TransactionConfig TransactionConfigOf(const BrokerConfig& broker) {
@@ -94,7 +108,7 @@ Shard::Shard(const Context& context, int number, const ShardScope& scope,
                 ReplicaEnvironmentOf(context, number, setup, scope.index, *controllers_, events),
                 directory),
       peers_(context.cluster_id, replicas_.image(), context.transport, executor_),
-      verifications_(std::bind_front(&PeerCaller::Verify, &peers_), executor_),
+      verifications_(std::bind_front(&InterBrokerClient::Verify, &peers_), executor_),
       recompressions_(executor_,
                       *CHECK_NOTNULL(setup.shards[static_cast<size_t>(scope.index)].compressor)),
       produce_(replicas_, verifications_, recompressions_, executor_),
@@ -112,15 +126,16 @@ Shard::Shard(const Context& context, int number, const ShardScope& scope,
                  return tiers_.HasCommitted(id, producer);
                }),
       tiers_(replicas_, context.bucket, context.config.bucket, context.upload_bytes, executor_),
-      links_(replicas_, context.bucket, context.sources, peers_, *controllers_),
+      links_(replicas_, context.sources, peers_, *controllers_),
       shares_(std::make_unique<ShareService>(ShareContextOf(fetch_, replicas_, peers_))) {
-  replicas_.SetObserver([this](const MetadataDelta* delta) {
+  replicas_.SetMetadataObserver([this](const MetadataDelta& delta) {
     groups_.OnMetadata(delta);
-    transactions_.OnMetadata();
-    tiers_.OnMetadata(delta);
-    links_.OnChange();
+    links_.OnMetadata();
     shares_->OnMetadata();
   });
+  replicas_.leaderships().read_tier =
+      std::bind_front(ReadVisibleBatches, std::ref(context.bucket), std::ref(executor_),
+                      std::cref(replicas_.image()));
 }
 
 Shard::~Shard() = default;
@@ -161,7 +176,7 @@ Shard::Condition Shard::CurrentCondition() const {
                       replicas_.space().Check(),
                       replicas_.write_failures().Check(),
                       {}};
-  for (const auto& [leader, why] : replicas_.UnreachableLeaders())
+  for (const auto& [leader, why] : replicas_.receiver().UnreachableLeaders())
     condition.unreachable_leaders.insert(leader);
   return condition;
 }

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "broker/server/shards/heartbeat_report.h"
 #include "common/base/bytes/utf8.h"
 #include "common/base/error/error.h"
@@ -22,8 +21,8 @@ absl::Status ShardSet::Open(Shard::Context context, Setup setup, const Release& 
   }
   self_ = context.config.broker_id;
   router_executors_ = std::move(setup.routers);
-  const ServedDirectory::Events events{[this] { OnProgress(); }, events_.on_report,
-                                       events_.on_unconfirmed};
+  const DataDirectoryManager::Events events{[this] { OnProgress(); }, events_.on_report,
+                                            events_.on_unconfirmed};
   for (DirectorySetup& directory : setup.directories) {
     context.shards +=
         directories_
@@ -33,16 +32,16 @@ absl::Status ShardSet::Open(Shard::Context context, Setup setup, const Release& 
   if (context.shards == 0) return directories_.front().failure();
   context.tail_memory = Shard::TailMemoryOf(context.config, context.shards);
   BrokerEpoch newest;
-  for (const ServedDirectory& directory : directories_)
+  for (const DataDirectoryManager& directory : directories_)
     newest = std::max(newest, directory.previous_epoch());
-  for (ServedDirectory& directory : directories_) {
+  for (DataDirectoryManager& directory : directories_) {
     if (directories_.size() > 1 && (directory.previous_epoch() < newest || newest == BrokerEpoch()))
       directory.SetWasAway();
-    for (const ServedDirectory& other : directories_) directory.FindSecondLogs(other);
+    for (const DataDirectoryManager& other : directories_) directory.FindSecondLogs(other);
     directory.CreateShards(context, static_cast<int>(shards_.size()));
-    for (const ServedDirectory::Member& member : directory.members())
+    for (const DataDirectoryManager::Member& member : directory.members())
       shards_.push_back(member.shard.get());
-    const MetadataStore* stored = directory.stored_metadata();
+    const MetadataSnapshotStore* stored = directory.stored_metadata();
     if (stored == nullptr || stored->history().position.index < history_.position.index) continue;
     history_ = stored->history();
     loaded_revocations_ = stored->loaded_revocations();
@@ -69,20 +68,18 @@ void ShardSet::AddMethods(MethodTable& table, const std::shared_ptr<Gate>& gate)
 void ShardSet::DeleteStrayLog(const v1::DeleteStrayLogRequest& request,
                               std::function<void(const absl::Status&)> done) {
   executor_.CheckCurrent();
-  for (ServedDirectory& directory : directories_) {
-    StrayLogs* logs = directory.stray_logs();
+  for (DataDirectoryManager& directory : directories_) {
+    StrayLogManager* logs = directory.stray_logs();
     if (BrokerId(request.broker_id()) == self_ && logs != nullptr && logs->Contains(request.path()))
       return logs->Delete(request.path(), std::move(done));
   }
-  done(MakeError(
-      v1::RESOURCE_NOT_FOUND,
-      absl::StrCat("broker ", self_.value(),
-                   " has no such stray log; 'conclave broker list-stray' shows the paths")));
+  done(MakeError(v1::RESOURCE_NOT_FOUND, "broker ", self_.value(),
+                 " has no such stray log; 'conclave broker list-stray' shows the paths"));
 }
 
 void ShardSet::Start() {
   executor_.CheckCurrent();
-  for (ServedDirectory& directory : directories_) directory.Start();
+  for (DataDirectoryManager& directory : directories_) directory.Start();
   OnProgress();
   executor_.PostAfter(Duration::Seconds(1), [this] { EverySecond(); });
 }
@@ -90,7 +87,7 @@ void ShardSet::Start() {
 void ShardSet::OnProgress() {
   const bool is_any_online =
       std::ranges::any_of(directories_, [](const auto& each) { return each.failure().ok(); });
-  for (const ServedDirectory& directory : directories_) {
+  for (const DataDirectoryManager& directory : directories_) {
     if (directory.failure().ok() || !offline_.insert(directory.path()).second) continue;
     if (!is_any_online) return events_.on_fatal(directory.failure());
     LOG(ERROR) << "the data directory " << directory.path() << " is offline. The broker works with "
@@ -101,48 +98,47 @@ void ShardSet::OnProgress() {
     events_.on_report();
     events_.on_unconfirmed();
   }
-  if (!is_described_ && std::ranges::all_of(directories_, &ServedDirectory::has_read_journal)) {
+  if (!is_described_ &&
+      std::ranges::all_of(directories_, &DataDirectoryManager::has_read_journal)) {
     is_described_ = true;
     events_.on_described();
   }
-  if (!has_recovered_ && std::ranges::all_of(directories_, &ServedDirectory::has_recovered)) {
+  if (!has_recovered_ && std::ranges::all_of(directories_, &DataDirectoryManager::has_recovered)) {
     has_recovered_ = true;
     events_.on_recovered();
   }
 }
 
-void ShardSet::CheckFailureReport(const ServedDirectory& directory) {
+void ShardSet::CheckFailureReport(const DataDirectoryManager& directory) {
   const bool still_leads =
       std::ranges::any_of(image_.PartitionsLedBy(self_), [&](const PartitionId& id) {
         return image_.FindPartition(id)->DirectoryOn(self_) == directory.id();
       });
   if (!still_leads) return;
-  events_.on_fatal(
-      MakeError(v1::STORAGE_ERROR,
-                absl::StrCat("the data directory ", directory.path(),
+  events_.on_fatal(MakeError(v1::STORAGE_ERROR, "the data directory ", directory.path(),
                              " has failed, and the controller has not "
                              "moved its leaderships within ",
                              kFailureReportTimeout.milliseconds() / 1000,
-                             " s. The cause of the failure: ", directory.failure().message())));
+                             " s. The cause of the failure: ", directory.failure().message()));
 }
 
 void ShardSet::EverySecond() {
   executor_.PostAfter(Duration::Seconds(1), [this] { EverySecond(); });
-  for (ServedDirectory& directory : directories_) {
+  for (DataDirectoryManager& directory : directories_) {
     // The recovery may still copy records from the journal into a stray log.
     if (directory.failure().ok() && directory.has_recovered())
       directory.stray_logs()->RefreshIfDue();
   }
   // A broker with a single directory waits for it, because it has no other partitions to serve.
   if (directories_.size() == 1) return;
-  for (ServedDirectory& directory : directories_) WatchHang(directory);
+  for (DataDirectoryManager& directory : directories_) WatchHang(directory);
 }
 
-void ShardSet::WatchHang(ServedDirectory& directory) {
+void ShardSet::WatchHang(DataDirectoryManager& directory) {
   directory.Tick();
   const absl::Status hangs =
-      MakeError(v1::REQUEST_TIMED_OUT, absl::StrCat("the disk of ", directory.path(), " hangs"));
-  for (const ServedDirectory::Member& member : directory.members()) {
+      MakeError(v1::REQUEST_TIMED_OUT, "the disk of ", directory.path(), " hangs");
+  for (const DataDirectoryManager::Member& member : directory.members()) {
     if (!directory.has_recovered() && Duration::Seconds(member.silent_ticks) >= kStartHangTimeout)
       directory.Fail(hangs);
     const int number = member.shard->number();
@@ -159,7 +155,7 @@ void ShardSet::Close(std::function<void(const absl::Status&)> done) {
   executor_.CheckCurrent();
   FutureGroup<absl::Status> results;
   const MonotonicTime start = executor_.clock().Now();
-  for (ServedDirectory& directory : directories_) {
+  for (DataDirectoryManager& directory : directories_) {
     directory.Close([this, start, &directory, report = results.Add()](const absl::Status& closed) {
       if (!closed.ok() || !directory.failure().ok()) return report(closed);
       // A disk that had no requests may hang without anybody having noticed, so the wait has a time
@@ -177,14 +173,13 @@ void ShardSet::Close(std::function<void(const absl::Status&)> done) {
 }
 
 void ShardSet::GiveUpClosing() {
-  for (ServedDirectory& directory : directories_) {
-    directory.EndClosing(MakeError(
-        v1::REQUEST_TIMED_OUT, absl::StrCat("the disk of ", directory.path(),
-                                            " takes much longer than the others, and may hang")));
+  for (DataDirectoryManager& directory : directories_) {
+    directory.EndClosing(MakeError(v1::REQUEST_TIMED_OUT, "the disk of ", directory.path(),
+                                   " takes much longer than the others, and may hang"));
   }
 }
 
-void ShardSet::PostToAll(const std::function<void(ReplicaSet&)>& task) {
+void ShardSet::PostToAll(const std::function<void(ReplicaManager&)>& task) {
   executor_.CheckCurrent();
   for (Shard* shard : shards_) shard->executor().Post([shard, task] { task(shard->replicas()); });
 }
@@ -198,23 +193,22 @@ void ShardSet::SetConfig(const BrokerConfig& config) {
 
 void ShardSet::OnMetadata(const MetadataDelta& delta) {
   executor_.CheckCurrent();
-  for (ServedDirectory& directory : directories_) directory.StoreLevel();
+  for (DataDirectoryManager& directory : directories_) directory.StoreLevel();
   const auto image = std::make_shared<const MetadataImage>(image_);
-  PostToAll([image, delta = std::make_shared<const MetadataDelta>(delta)](ReplicaSet& replicas) {
-    replicas.OnMetadata(*image, *delta);
-  });
+  PostToAll([image, delta = std::make_shared<const MetadataDelta>(delta)](
+                ReplicaManager& replicas) { replicas.OnMetadata(*image, *delta); });
   for (Router& router : routers_)
     router.executor().Post([&router, image] { router.SetImage(*image); });
 }
 
 void ShardSet::SetBrokerEpoch(BrokerEpoch epoch) {
   executor_.CheckCurrent();
-  for (ServedDirectory& directory : directories_) directory.SetBrokerEpoch(epoch);
+  for (DataDirectoryManager& directory : directories_) directory.SetBrokerEpoch(epoch);
 }
 
 FeatureLevel ShardSet::HighestStoredLevel() const {
   FeatureLevel level = kFirstLevel;
-  for (const ServedDirectory& directory : directories_) {
+  for (const DataDirectoryManager& directory : directories_) {
     if (directory.failure().ok()) level = std::max(level, directory.stored_level().level());
   }
   return level;
@@ -224,7 +218,7 @@ v1::NodeVersion ShardSet::DescribeVersion() const {
   v1::NodeVersion version;
   *version.mutable_release() = release_.ToProto();
   version.set_stored_level(release_.highest_level);
-  for (const ServedDirectory& directory : directories_) {
+  for (const DataDirectoryManager& directory : directories_) {
     if (!directory.failure().ok()) continue;
     const StoredLevel& stored = directory.stored_level();
     version.set_stored_level(std::min(version.stored_level(), stored.level()));
@@ -238,33 +232,35 @@ void ShardSet::StoreMetadata(const std::vector<std::string>& controllers) {
   executor_.CheckCurrent();
   history_ = image_.history();
   controllers_ = controllers;
-  for (ServedDirectory& directory : directories_) {
-    if (MetadataStore* store = directory.stored_metadata()) store->Update(controllers);
+  for (DataDirectoryManager& directory : directories_) {
+    if (MetadataSnapshotStore* store = directory.stored_metadata()) store->Update(controllers);
   }
 }
 
 void ShardSet::ForEachMember(
-    const std::function<void(const ServedDirectory::Member&)>& visit) const {
-  for (const ServedDirectory& directory : directories_) {
+    const std::function<void(const DataDirectoryManager::Member&)>& visit) const {
+  for (const DataDirectoryManager& directory : directories_) {
     if (directory.failure().ok()) std::ranges::for_each(directory.members(), visit);
   }
 }
 
 void ShardSet::DescribeAtStart(v1::RegisterBrokerRequest& registration) const {
-  for (const ServedDirectory& directory : directories_) directory.DescribeAtStart(registration);
+  for (const DataDirectoryManager& directory : directories_)
+    directory.DescribeAtStart(registration);
 }
 
 void ShardSet::AddReports(v1::BrokerHeartbeat& heartbeat) const {
-  for (const ServedDirectory& directory : directories_) {
+  for (const DataDirectoryManager& directory : directories_) {
     if (directory.shard_count() > 0) *heartbeat.add_directories() = directory.Report();
   }
-  ForEachMember(
-      [&](const ServedDirectory::Member& member) { AddToHeartbeat(member.report, heartbeat); });
+  ForEachMember([&](const DataDirectoryManager::Member& member) {
+    AddToHeartbeat(member.report, heartbeat);
+  });
 }
 
 std::set<PartitionId> ShardSet::Unconfirmed() const {
   std::set<PartitionId> all;
-  ForEachMember([&](const ServedDirectory::Member& member) {
+  ForEachMember([&](const DataDirectoryManager::Member& member) {
     all.insert(member.unconfirmed.begin(), member.unconfirmed.end());
   });
   return all;
@@ -272,7 +268,7 @@ std::set<PartitionId> ShardSet::Unconfirmed() const {
 
 std::set<BrokerId> ShardSet::UnreachableLeaders() const {
   std::set<BrokerId> all;
-  ForEachMember([&](const ServedDirectory::Member& member) {
+  ForEachMember([&](const DataDirectoryManager::Member& member) {
     const std::set<BrokerId>& leaders = member.condition.unreachable_leaders;
     if (!member.IsStuck()) all.insert(leaders.begin(), leaders.end());
   });

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "broker/server/routing/router.h"
-#include "broker/server/shards/served_directory.h"
+#include "broker/server/shards/data_directory_manager.h"
 #include "broker/server/shards/shard.h"
 #include "common/data/metadata/delta.h"
 
@@ -25,25 +25,25 @@ namespace conclave::broker {
 class ShardSet {
  public:
   // The broker exits if the controller has not moved the leaderships of a failed directory within
-  // this time. The end of the broker's session then moves them.
+  // this time. The controller then elects new leaders when the broker's session ends.
   static constexpr Duration kFailureReportTimeout = Duration::Seconds(30);
   // A directory that hangs for this long during its recovery goes offline, so that the other
   // directories can start.
   static constexpr Duration kStartHangTimeout = Duration::Seconds(30);
-  // Limits a clean stop. After the first directory has closed, the broker waits for the others for
-  // this time plus four times the time that the first one needed.
+  // Limits the duration of a clean stop. If the fastest directory needs the time T to close, the
+  // other directories get a further 4 * T plus this time.
   static constexpr Duration kClosePatience = Duration::Seconds(20);
 
-  // All are called on `executor`.
+  // The callbacks to the owner of the ShardSet. All run on `executor`.
   struct Events {
-    // Each of these is called once. The first means that the broker may register. The second means
-    // that all logs are open or known to be damaged.
+    // Each callback is called once. `on_described` means that the broker may register.
+    // `on_recovered` means that all logs are open or known to be damaged.
     std::function<void()> on_described;
     std::function<void()> on_recovered;
-    // The controller should get a heartbeat at once.
+    // Called when the broker should send a heartbeat to the controller at once.
     std::function<void()> on_report;
     std::function<void()> on_unconfirmed;
-    // The process must end.
+    // Called after a fatal error; the process must exit.
     std::function<void(const absl::Status&)> on_fatal;
   };
   struct Setup {
@@ -57,10 +57,11 @@ class ShardSet {
   ShardSet(const MetadataImage& image, Executor& executor, Events events)
       : image_(image), executor_(executor), events_(std::move(events)) {}
 
-  // Opens the directories, which blocks. Returns the error of the first one if all are offline,
-  // and UNSUPPORTED_VERSION if `release` does not support the feature level of any of them.
+  // Opens the directories, which blocks. Returns the error of the first directory if all are
+  // offline, and UNSUPPORTED_VERSION if `release` does not support the feature level of any of
+  // them.
   absl::Status Open(Shard::Context context, Setup setup, const Release& release);
-  // `gate` checks the parts of requests.
+  // Registers the request handlers. `gate` authorizes the sub-requests that routers send to shards.
   void AddMethods(MethodTable& table, const std::shared_ptr<Gate>& gate);
   void Start();
   // Closes all directories. `done` gets the first error. It waits for a disk that hangs only if the
@@ -71,13 +72,14 @@ class ShardSet {
   void SetConfig(const BrokerConfig& config);
   // Reports that the node's metadata has changed by `delta`.
   void OnMetadata(const MetadataDelta& delta);
-  // Lets the partitions take their roles. The metadata must contain the registration.
+  // Lets the replicas become leaders or followers. The metadata must already contain the broker's
+  // registration with this epoch.
   void SetBrokerEpoch(BrokerEpoch epoch);
   // Runs `task` for each shard on its executor, after all earlier changes.
-  void PostToAll(const std::function<void(ReplicaSet&)>& task);
+  void PostToAll(const std::function<void(ReplicaManager&)>& task);
 
-  // These functions work like those of MetadataStore. Each directory has a copy of the metadata,
-  // and the newest copy is loaded.
+  // These functions store and read the broker's metadata snapshot; see MetadataSnapshotStore. Each
+  // directory has a copy, and the broker loads the newest copy.
   void StoreMetadata(const std::vector<std::string>& controllers);
   const HistoryMark& history() const { return history_; }
   const RevocationList& loaded_revocations() const { return loaded_revocations_; }
@@ -85,37 +87,38 @@ class ShardSet {
 
   void DescribeAtStart(v1::RegisterBrokerRequest& registration) const;
   void AddReports(v1::BrokerHeartbeat& heartbeat) const;
-  // Returns RESOURCE_NOT_FOUND through `done` unless an online directory has that stray log.
+  // Deletes a log from the folder stray/. `done` gets RESOURCE_NOT_FOUND if no online directory has
+  // the log.
   void DeleteStrayLog(const v1::DeleteStrayLogRequest& request,
                       std::function<void(const absl::Status&)> done);
   v1::NodeVersion DescribeVersion() const;
-  // Returns the highest level that an online directory requires.
+  // Returns the highest feature level that an online directory requires.
   FeatureLevel HighestStoredLevel() const;
   std::set<PartitionId> Unconfirmed() const;
   std::set<BrokerId> UnreachableLeaders() const;
 
-  std::deque<ServedDirectory>& directories() { return directories_; }
-  // The index of a shard is its number.
+  std::deque<DataDirectoryManager>& directories() { return directories_; }
+  // Returns all shards, indexed by shard number.
   const std::vector<Shard*>& shards() const { return shards_; }
   Executor& executor() const { return executor_; }
 
  private:
   // Calls `visit` for each shard whose directory is online.
-  void ForEachMember(const std::function<void(const ServedDirectory::Member&)>& visit) const;
+  void ForEachMember(const std::function<void(const DataDirectoryManager::Member&)>& visit) const;
   void OnProgress();
   void EverySecond();
   void GiveUpClosing();
-  void WatchHang(ServedDirectory& directory);
-  void CheckFailureReport(const ServedDirectory& directory);
+  void WatchHang(DataDirectoryManager& directory);
+  void CheckFailureReport(const DataDirectoryManager& directory);
 
   const MetadataImage& image_;
   Executor& executor_;
   const Events events_;
   BrokerId self_;
   Release release_;
-  std::deque<ServedDirectory> directories_;
+  std::deque<DataDirectoryManager> directories_;
   std::vector<Shard*> shards_;
-  // The operations of each shard for the routers.
+  // One method table for each shard. The routers send their sub-requests to these tables.
   std::deque<MethodTable> parts_;
   std::vector<Executor*> router_executors_;
   std::deque<Router> routers_;

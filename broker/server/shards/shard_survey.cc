@@ -20,7 +20,7 @@ struct OpenSurvey {
 }  // namespace
 
 void SurveyShards(ShardSet& shards, Duration timeout,
-                  const std::function<void(ServedDirectory::Member&, int, ReportFinding)>& ask,
+                  const std::function<void(DataDirectoryManager::Member&, int, ReportFinding)>& ask,
                   std::function<void()> done) {
   Executor& executor = shards.executor();
   const auto survey = std::make_shared<OpenSurvey>(OpenSurvey{std::move(done), 0, TimerId()});
@@ -32,8 +32,8 @@ void SurveyShards(ShardSet& shards, Duration timeout,
     });
   };
   int index = 0;
-  for (ServedDirectory& directory : shards.directories()) {
-    for (ServedDirectory::Member& member : directory.members()) {
+  for (DataDirectoryManager& directory : shards.directories()) {
+    for (DataDirectoryManager::Member& member : directory.members()) {
       if (!directory.failure().ok() || member.IsStuck()) continue;
       ++survey->unanswered;
       member.shard->executor().Post([ask, &member, index, report] { ask(member, index, report); });

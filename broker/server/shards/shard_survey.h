@@ -8,8 +8,8 @@
 
 namespace conclave::broker {
 
-// A shard calls this with a function that records its answer. That function runs on the executor of
-// the node, unless the survey has timed out.
+// The callback with which a shard answers SurveyShards(). The shard passes a closure that stores
+// its answer. The closure runs on the executor of the node, unless the survey has timed out.
 using ReportFinding = std::function<void(std::function<void()>)>;
 
 // Asks each shard whose directory is online, and then calls `done`. `ask` runs on the executor of
@@ -20,7 +20,7 @@ using ReportFinding = std::function<void(std::function<void()>)>;
 // are stuck. Call it on the executor of the node, where `done` runs, too.
 void SurveyShards(
     ShardSet& shards, Duration timeout,
-    const std::function<void(ServedDirectory::Member&, int directory, ReportFinding)>& ask,
+    const std::function<void(DataDirectoryManager::Member&, int directory, ReportFinding)>& ask,
     std::function<void()> done);
 
 }  // namespace conclave::broker

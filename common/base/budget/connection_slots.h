@@ -10,14 +10,15 @@
 
 namespace conclave {
 
-// Limits the number of connections. The last tenth is only for hosts that have few connections, so
-// an application that leaks connections does not lock out the others. Thread-safe.
+// Limits the number of connections. The last 10% of the slots are reserved for hosts that have few
+// connections, so an application that leaks connections does not lock out other hosts. Thread-safe.
 class ConnectionSlots {
  public:
   explicit ConnectionSlots(size_t limit) : limit_(limit) {}
 
   void SetLimit(size_t limit);
-  // Returns false if the new connection must be closed. Otherwise call Release() at its end.
+  // Takes a slot for a new connection from `host`. Returns false if the connection must be refused.
+  // Otherwise call Release() when the connection closes.
   bool Take(const std::string& host);
   void Release(const std::string& host);
 

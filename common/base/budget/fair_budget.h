@@ -7,12 +7,14 @@
 
 namespace conclave {
 
-// An amount of memory that clients share, and that no single client can use up. A client gets more
-// only while it has less than what is still free. Small amounts are granted for longer, so that
-// heartbeats still pass when large requests are refused. Copies share the memory. Thread-safe.
+// An amount of memory that clients share, and that no single client can use up. A client may
+// reserve more only while it holds fewer bytes than the budget has free. Small reservations have a
+// higher threshold, so that heartbeats still pass when large requests are refused. Copies of this
+// object share one budget. Thread-safe.
 class FairBudget {
  public:
-  // Its bytes count until the last copy is destroyed, on any thread. It may outlive the budget.
+  // Keeps bytes reserved until the last copy of the pointer is destroyed, on any thread. It may
+  // outlive the budget.
   using Reservation = std::shared_ptr<void>;
   static constexpr size_t kSmallBytes = size_t{64} << 10;
 
@@ -24,7 +26,7 @@ class FairBudget {
   // The number of calls of Reserve() that have failed.
   size_t refusals() const;
 
-  // Returns nullptr if the client may not have that much more now.
+  // Reserves `bytes` for `client`. Returns nullptr if that would exceed the client's fair share.
   Reservation Reserve(const std::string& client, size_t bytes);
   // Counts memory that is in use already, even beyond the limit.
   Reservation Charge(const std::string& client, size_t bytes);

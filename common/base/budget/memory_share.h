@@ -11,14 +11,14 @@ namespace conclave {
 // of the limit. It may use more while the total stays within the limit, so that a large request can
 // pass even if the shares are small. The threads share one atomic counter, and no lock.
 //
-// Each thread uses a copy of its own. Make the copies before the first call of Add().
+// Each thread uses its own copy of this object. Make the copies before the first call of Add().
 class MemoryShare {
  public:
   explicit MemoryShare(size_t limit_bytes, size_t threads = 1) : threads_(threads) {
     SetLimit(limit_bytes);
   }
 
-  // Changes the limit of this copy. Each thread must call it for its own copy.
+  // Changes the limit only in this object. Each thread must call it on its own MemoryShare.
   void SetLimit(size_t limit_bytes) {
     limit_ = limit_bytes;
     part_ = limit_bytes / threads_;
@@ -39,13 +39,14 @@ class MemoryShare {
   bool IsExceeded(bool has_one_user) const {
     return used_ > part_ && total() - (has_one_user ? used_ : 0) > limit_;
   }
-  // Returns true if this thread uses half of its part, and all threads use half of the limit.
+  // Returns true if this thread uses at least half of its per-thread share, and all threads
+  // together use at least half of the limit.
   bool IsHalfUsed() const { return used_ >= part_ / 2 && IsTotalHalfUsed(); }
   size_t limit_bytes() const { return limit_; }
   bool is_shared() const { return threads_ > 1; }
   // Returns true if all threads together use half of the limit.
   bool IsTotalHalfUsed() const { return total() >= limit_ / 2; }
-  // Returns the bytes of this thread.
+  // Returns the bytes of memory that this thread uses.
   size_t used_bytes() const { return used_; }
 
  private:

@@ -19,7 +19,8 @@ struct PayloadPath {
   int payload = 0;
 };
 
-// Specialized for each message with payloads, as `static constexpr PayloadPath kPath`.
+// Says which fields of a message type hold record batches. Each such type specializes it with
+// `static constexpr PayloadPath kPath`.
 template <class Message>
 struct PayloadPathOf;
 

@@ -10,13 +10,15 @@ namespace conclave {
 // the control characters of ASCII and Unicode, and the characters that break lines or change the
 // direction of text. Text that was escaped before stays unchanged.
 
-// Writes such characters as \x1b or \u202e. Also escapes bytes that are not valid UTF-8.
+// Escapes control characters and other unsafe characters as \x1b or \u202e. Also escapes bytes that
+// are not valid UTF-8.
 std::string Printable(std::string_view text);
 
-// Like Printable(), but keeps newlines and tabs.
+// Escapes unsafe characters like Printable(), but keeps newlines and tabs.
 std::string PrintableLines(std::string_view text);
 
-// Writes such characters in a valid JSON text as \u009b. The JSON value stays the same.
+// Escapes control characters and other unsafe characters in a valid JSON text as \u009b. The JSON
+// value stays the same.
 std::string PrintableJson(std::string_view json);
 
 }  // namespace conclave

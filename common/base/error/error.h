@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "absl/status/status.h"
+#include "absl/strings/str_cat.h"
 #include "conclave/v1/errors.pb.h"
 
 // Errors inside the code are absl::Status values; errors in messages are v1::Error. These functions
@@ -15,6 +16,13 @@ namespace conclave {
 // Returns an error. `message` names the affected thing, the cause, and what to do next. `code` must
 // not be NONE.
 absl::Status MakeError(v1::ErrorCode code, std::string message);
+
+// Returns an error whose message consists of several parts; see absl::StrCat().
+template <class... Parts>
+absl::Status MakeError(v1::ErrorCode code, const absl::AlphaNum& first,
+                       const absl::AlphaNum& second, const Parts&... rest) {
+  return MakeError(code, absl::StrCat(first, second, static_cast<const absl::AlphaNum&>(rest)...));
+}
 
 // Returns an error with a hint: the node to which the caller should send the request instead.
 absl::Status MakeError(v1::ErrorCode code, std::string message, v1::NodeHint hint);

@@ -24,7 +24,7 @@ class Executor {
 
   virtual ~Executor() = default;
 
-  // Adds a task, however many tasks are waiting. Use it for work that has already been accepted,
+  // Adds a task, even if the queue is full. Use it for work that has already been accepted,
   // such as completions and responses, because that work must not be lost.
   virtual void Post(Task task) = 0;
 
@@ -53,9 +53,9 @@ class Executor {
 
   // Returns true if the calling thread is running a task of this executor.
   bool IsCurrent() const { return current_ == this; }
-  // Ends the process unless IsCurrent(). A class that belongs to this executor calls it where
-  // other code enters the class. The main thread passes the check while it runs no task, because it
-  // creates the objects of a node before they start, and destroys them after the executors stop.
+  // Ends the process unless IsCurrent(). A class that belongs to this executor calls it at its
+  // entry points. The main thread passes the check while it runs no task, because it creates the
+  // objects of a node before they start, and destroys them after the executors stop.
   void CheckCurrent(const char* file = __builtin_FILE(), int line = __builtin_LINE()) const {
     if (!IsCurrent()) CheckMainThread(file, line);
   }

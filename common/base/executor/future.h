@@ -26,7 +26,7 @@ class [[nodiscard]] Future {
     std::optional<T> value;
     absl::AnyInvocable<void()> on_ready;
 
-    // The callback may destroy the future.
+    // Calls `on_ready`, which may destroy the future.
     [[gnu::noinline]] void Notify() {
       if (auto callback = std::exchange(on_ready, nullptr)) callback();
     }
@@ -35,9 +35,9 @@ class [[nodiscard]] Future {
  public:
   class Promise {
    public:
-    // Call this once.
+    // Returns the future that receives the value. Call this only once.
     Future future() const { return Future(state_, nullptr); }
-    // Continues the coroutine that waits for the future, if there is one.
+    // Sets the value, and resumes the coroutine that waits for the future, if there is one.
     void Set(T value) const {
       const std::shared_ptr<State> state = state_;
       state->value.emplace(std::move(value));
@@ -60,8 +60,8 @@ class [[nodiscard]] Future {
   // Calls `callback` when the value arrives. The future must not be ready yet.
   void OnReady(absl::AnyInvocable<void()> callback) { state_->on_ready = std::move(callback); }
   // Calls `done` with the value, at once if it is ready. The promise owns `done` from now on; use
-  // Lifetime::Guard() to cancel it. The future of a coroutine needs an owner, so use OnReady()
-  // there.
+  // Lifetime::Guard() to cancel it. For the future of a coroutine, use OnReady() instead: Then()
+  // consumes the future, which would destroy the coroutine.
   void Then(absl::AnyInvocable<void(T)> done) && {
     CHECK(!coroutine_) << "a coroutine would end with this future";
     if (is_ready()) return done(Take());

@@ -51,7 +51,7 @@ class FutureGroup {
       all.Set(std::move(values));
     }
 
-    // Counts the call of All(), too.
+    // The number of missing results, plus 1 until All() is called.
     size_t missing = 1;
     std::vector<std::optional<T>> results;
     typename Future<std::vector<T>>::Promise all;

@@ -6,9 +6,10 @@
 
 namespace conclave {
 
-// Ends callbacks together with their owner. An object that may be destroyed while its executor runs
-// declares a Lifetime as its last member, and wraps its callbacks with Guard(). The object must be
-// destroyed on the executor that runs the callbacks. Other threads may hold and post them.
+// Disables callbacks when their owner is destroyed. An object that may be destroyed while its
+// executor runs declares a Lifetime as its last member, and wraps its callbacks with Guard(). The
+// object must be destroyed on the executor that runs the callbacks. Other threads may hold and post
+// them.
 class Lifetime {
  public:
   Lifetime() = default;

@@ -11,7 +11,8 @@ namespace conclave {
 // ABSL_GUARDED_BY, and the functions that need it with ABSL_EXCLUSIVE_LOCKS_REQUIRED. The mutex is
 // not recursive.
 //
-// Conclave does not use absl::Mutex, because the thread sanitizer cannot see Debian's build of it.
+// Conclave does not use absl::Mutex, because the thread sanitizer does not recognize its locking in
+// Debian's build of Abseil.
 class ABSL_LOCKABLE Mutex {
  public:
   void Lock() ABSL_EXCLUSIVE_LOCK_FUNCTION() { mutex_.lock(); }

@@ -30,10 +30,10 @@ class ThreadExecutor : public Executor {
     // Keeps the executor's own thread from running tasks of other executors, which might block it.
     bool keeps_own_thread = false;
     // Give the same flag to executors that should work in parallel, such as the shards of a broker.
-    // It is true while one of them runs on a lent thread, and the others then use their own
-    // threads. An executor of the group also refuses a lent thread if it has recently been busy for
-    // a tenth of the time. It refuses a thread that comes from another executor, too, because a
-    // task that blocks would stop that executor.
+    // The flag is true while one of these executors runs on a lent thread (see LendingScope); the
+    // rest then use their own threads. An executor with this flag refuses a lent thread if the
+    // executor has recently been busy for 10% of the time. It also refuses the thread of another
+    // executor, because a blocking task would stop both executors.
     std::shared_ptr<std::atomic<bool>> group_has_lent_thread = nullptr;
   };
 

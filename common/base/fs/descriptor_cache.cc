@@ -10,7 +10,6 @@
 #include <utility>
 
 #include "absl/status/status.h"
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/fs/posix_error.h"
@@ -39,9 +38,8 @@ bool IsOpenButDeleted(ReopenableFile& file) {
 absl::Status ReopenError(const std::string& path, int error) {
   if (error != ENOENT && error != ENOTDIR) return IoError("open", path, error);
   // This is no NotFoundError, because the caller expects that the file exists.
-  return MakeError(
-      v1::STORAGE_ERROR,
-      absl::StrCat("open ", path, ": the file was deleted or moved while it was used"));
+  return MakeError(v1::STORAGE_ERROR, "open ", path,
+                   ": the file was deleted or moved while it was used");
 }
 
 }  // namespace
@@ -123,9 +121,8 @@ absl::StatusOr<DescriptorLease> DescriptorCache::Reopen(
   if (fd.get() < 0) return ReopenError(file->path(), errno);
   ASSIGN_OR_RETURN(const auto info, ReadFileInfo(fd.get(), file->path()));
   if (info.identity != file->identity()) {
-    return MakeError(
-        v1::STORAGE_ERROR,
-        absl::StrCat("open ", file->path(), ": another file has replaced it while it was used"));
+    return MakeError(v1::STORAGE_ERROR, "open ", file->path(),
+                     ": another file has replaced it while it was used");
   }
   const MutexLock lock(mutex_);
   // Another thread may have opened the file in the meantime.

@@ -25,13 +25,13 @@ namespace conclave {
 // files than it may have open. When there are too many, the cache closes the one that was not used
 // for the longest time, approximately. The next use opens the file again by its path.
 //
-// Files with unsynced changes need a sync before they can be closed. A thread of the cache does
-// that, while other files are closed first. A caller waits for a sync only if all unused files need
-// one and the limit has been reached. Thread-safe.
+// Files with unsynced changes need a sync before they can be closed. The cache's background thread
+// syncs them. Meanwhile the cache closes files that need no sync. A caller waits for a sync only if
+// all unused files need one and the limit has been reached. Thread-safe.
 class DescriptorCache {
  public:
-  // The number of open files exceeds `limit` only while more files are in use at the same time, or
-  // while several threads open files.
+  // `limit` is the maximum number of open files. The cache exceeds it only while more files are in
+  // use at the same time, or while several threads open files.
   explicit DescriptorCache(size_t limit);
   ~DescriptorCache();
 
@@ -39,7 +39,8 @@ class DescriptorCache {
   // this closes other files and tries again. After an error, the result is -1 and errno is set.
   FileDescriptor Open(const std::string& path, int flags);
 
-  // Closes files until one more may be open. Call this before a file is opened for Add().
+  // Closes files until the limit allows one more open file. Call this before a file is opened for
+  // Add().
   void MakeRoom();
   // Adds an open file. From now on, the cache may close its descriptor.
   void Add(std::shared_ptr<ReopenableFile> file);
@@ -58,10 +59,11 @@ class DescriptorCache {
 
   absl::StatusOr<DescriptorLease> Reopen(const std::shared_ptr<ReopenableFile>& file);
   size_t OpenFiles();
-  // Closes the least recently used file that needs no sync. Passes those that need one to the
-  // thread. Returns false if there is no file to close among the `max_checks` oldest ones.
+  // Closes the least recently used file that needs no sync. Passes files that need a sync to the
+  // background thread. Returns false if there is no file to close among the `max_checks` oldest
+  // ones.
   bool CloseOne(size_t max_checks = std::numeric_limits<size_t>::max());
-  // Syncs and closes one of the files that CloseOne() has found. Returns false if there is none.
+  // Syncs and closes one file from the queue `unsynced_`. Returns false if there is no such file.
   bool SyncAndCloseOne();
   // Closes the file if it is still open and nobody uses it.
   void CloseIfUnused(const ReopenableFile& file);
@@ -85,11 +87,11 @@ class DescriptorCache {
   std::unordered_map<const ReopenableFile*, Files::iterator> positions_ ABSL_GUARDED_BY(mutex_);
   // The files that must be synced so that they can be closed.
   std::deque<std::shared_ptr<ReopenableFile>> unsynced_ ABSL_GUARDED_BY(mutex_);
-  // The deleted files that the thread closes.
+  // The deleted files that the background thread must close.
   std::vector<std::shared_ptr<ReopenableFile>> deleted_ ABSL_GUARDED_BY(mutex_);
   CondVar sync_requested_;
   bool stopping_ ABSL_GUARDED_BY(mutex_) = false;
-  // Runs RunSyncs(). Started when it is first needed.
+  // The background thread that syncs and closes files. It starts when it is first needed.
   std::thread thread_ ABSL_GUARDED_BY(mutex_);
 };
 

@@ -1,6 +1,5 @@
 #include "common/base/fs/file_system.h"
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 
@@ -20,10 +19,9 @@ absl::StatusOr<std::string> ReadWholeFile(FileSystem& fs, const std::string& pat
                                           uint64_t limit_bytes) {
   ASSIGN_OR_RETURN(auto file, fs.Open(path, FileSystem::OpenMode::kReadOnly));
   if (file->size() > limit_bytes) {
-    return MakeError(
-        v1::STORAGE_ERROR,
-        absl::StrCat(path, " has ", file->size(), " bytes, but such a file can have at most ",
-                     limit_bytes, ". It is damaged, or Conclave has not written it"));
+    return MakeError(v1::STORAGE_ERROR, path, " has ", file->size(),
+                     " bytes, but such a file can have at most ", limit_bytes,
+                     ". It is damaged, or Conclave has not written it");
   }
   return file->ReadAt(0, file->size());
 }

@@ -53,7 +53,8 @@ class File {
   // Reads up to `length` bytes at `offset`. Returns fewer bytes only at the end of the file.
   virtual absl::StatusOr<std::string> ReadAt(uint64_t offset, size_t length) const = 0;
 
-  // Like ReadAt(), but faster for many bytes, because it does not initialize the memory first.
+  // Reads up to `length` bytes at `offset`. It is faster than ReadAt() for large reads, because it
+  // does not initialize the memory first.
   virtual absl::StatusOr<Slice> ReadSlice(uint64_t offset, size_t length) const;
 
   // Shortens the file to `size` bytes. The change is durable only after Sync().
@@ -128,8 +129,8 @@ class FileSystem {
     kCreate,
     // Creates a new file. Returns an error if it already exists.
     kCreateNew,
-    // Same as kCreateNew, for a file that is closed again at once. It may use a file descriptor of
-    // the reserve that long-lived files must leave free.
+    // Creates a new file like kCreateNew, which the caller closes again at once. Such a file may
+    // use one of the spare file descriptors, which long-lived files must not use.
     kCreateBriefly,
   };
   virtual absl::StatusOr<std::unique_ptr<File>> Open(const std::string& path, OpenMode mode) = 0;
@@ -150,8 +151,8 @@ class FileSystem {
   // Call File::WriteBack() on every changed file before. Only that call reports reliably that the
   // data of the file could not be written. After an error, nothing may be assumed to be durable.
   virtual absl::Status SyncAll(const std::string& path) = 0;
-  // Returns true if the disk of the directory `path` guarantees what SyncAll() promises. Otherwise
-  // the files and directories must be synced one by one.
+  // Returns true if the disk of the directory `path` can make all its files durable with one
+  // SyncAll(). Otherwise the files and directories must be synced one by one.
   virtual bool SupportsSyncAll(const std::string& path) = 0;
 
   // Renames a file or a directory, and replaces `to` atomically. After a crash, `to` is either the

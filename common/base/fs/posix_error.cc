@@ -12,18 +12,16 @@ absl::Status IoError(const char* operation, const std::string& path, int error) 
   const std::string text = absl::StrCat(operation, " ", path, ": ", std::strerror(error));
   if (error == ENOENT) return absl::NotFoundError(text);
   if (error == ENOSPC || error == EDQUOT) {
-    return MakeError(v1::OUT_OF_RESOURCES, absl::StrCat(text, "; make room"));
+    return MakeError(v1::OUT_OF_RESOURCES, text, "; make room");
   }
   if (error == EMFILE || error == ENFILE) {
-    return MakeError(v1::OUT_OF_RESOURCES,
-                     absl::StrCat(text, "; raise the limit of open files (ulimit -n)"));
+    return MakeError(v1::OUT_OF_RESOURCES, text, "; raise the limit of open files (ulimit -n)");
   }
   return MakeError(v1::STORAGE_ERROR, text);
 }
 
 absl::Status SyncError(const char* operation, const std::string& path, int error) {
-  return MakeError(v1::STORAGE_ERROR,
-                   absl::StrCat(operation, " ", path, ": ", std::strerror(error)));
+  return MakeError(v1::STORAGE_ERROR, operation, " ", path, ": ", std::strerror(error));
 }
 
 }  // namespace conclave

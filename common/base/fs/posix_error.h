@@ -12,7 +12,7 @@ namespace conclave {
 absl::Status IoError(const char* operation, const std::string& path, int error);
 
 // Returns the error of a failed sync. Its code is always STORAGE_ERROR, even if the disk is full,
-// because the data is not durable and a retry would prove nothing.
+// because the data is not durable and a retry could report success without writing the data.
 absl::Status SyncError(const char* operation, const std::string& path, int error);
 
 }  // namespace conclave

@@ -278,10 +278,9 @@ class PosixFile : public File {
     const absl::Status failed = IoError("append to", path(), error);
     if (ftruncate(fd, static_cast<off_t>(start)) == 0) return failed;
     const int truncate_error = errno;
-    return MakeError(
-        v1::STORAGE_ERROR,
-        absl::StrCat(std::string(failed.message()), "; and the file could not be truncated to ",
-                     start, " bytes: ", std::strerror(truncate_error)));
+    return MakeError(v1::STORAGE_ERROR, std::string(failed.message()),
+                     "; and the file could not be truncated to ", start,
+                     " bytes: ", std::strerror(truncate_error));
   }
 
   const std::shared_ptr<DescriptorCache> descriptors_;
@@ -356,7 +355,7 @@ absl::StatusOr<std::unique_ptr<File>> PosixFileSystem::Open(const std::string& p
   if (fd.get() < 0) return IoError("open", path, errno);
   ASSIGN_OR_RETURN(const auto info, ReadFileInfo(fd.get(), path));
   if (!info.is_regular) {
-    return MakeError(v1::STORAGE_ERROR, absl::StrCat("open ", path, ": it is not a regular file"));
+    return MakeError(v1::STORAGE_ERROR, "open ", path, ": it is not a regular file");
   }
   auto file = std::make_shared<ReopenableFile>(path, std::move(fd), info.identity);
   if (IsLongLived(mode)) descriptors_->Add(file);
@@ -496,11 +495,9 @@ absl::StatusOr<std::unique_ptr<FileLock>> PosixFileSystem::Lock(const std::strin
   if (flock(fd.get(), LOCK_EX | LOCK_NB) != 0) {
     if (errno == EWOULDBLOCK) {
       return WithCause(
-          MakeError(
-              v1::STORAGE_ERROR,
-              absl::StrCat(path,
-                           " is locked: another process uses this directory; stop it first (fuser ",
-                           path, " names it)")),
+          MakeError(v1::STORAGE_ERROR, path,
+                    " is locked: another process uses this directory; stop it first (fuser ", path,
+                    " names it)"),
           v1::Error::LOCKED_BY_ANOTHER_PROCESS);
     }
     return IoError("lock", path, errno);

@@ -20,15 +20,15 @@ class DescriptorCache;
 // opened again by their paths when they are needed.
 class PosixFileSystem : public FileSystem {
  public:
-  // Leaves enough descriptors of the process for connections and other work. Call
-  // RaiseOpenFilesLimit() before.
+  // Chooses a limit of open files that leaves enough descriptors for connections and other work.
+  // Call RaiseOpenFilesLimit() before.
   PosixFileSystem();
   // Long-lived files keep at most `max_descriptors` descriptors open.
   explicit PosixFileSystem(size_t max_descriptors);
 
-  // Returns the file system for one data directory of a process that has `disks` of them. It gets
-  // an equal share of the file descriptors, and shares no thread with the others. Its syncs count
-  // in sync_durations() of this object.
+  // Returns a file system for one of the process's `disks` data directories. Each such file system
+  // gets an equal share of the file descriptors, and shares no thread. Its syncs count in
+  // sync_durations() of this object.
   std::shared_ptr<PosixFileSystem> ForOneOf(size_t disks) const;
 
   // Makes this the file system of one data directory. Call it before other threads use this object.
@@ -40,7 +40,7 @@ class PosixFileSystem : public FileSystem {
   // creation of files and directories return STORAGE_ERROR.
   void TieTo(const std::string& directory);
 
-  // File::Reserve() does nothing unless this share of the disk stays free. The default is an
+  // File::Reserve() does nothing unless this fraction of the disk stays free. The default is an
   // eighth. It applies to files that are opened after this call.
   void SetMinFreeShare(double share) { min_free_share_ = share; }
 
@@ -68,7 +68,8 @@ class PosixFileSystem : public FileSystem {
   std::shared_ptr<DurationHistogram> sync_durations_ = std::make_shared<DurationHistogram>();
   double min_free_share_ = 0.125;
   std::string boot_id_suffix_;
-  // The path, the device and the inode of the directory; the path is empty without TieTo().
+  // The path, the device and the inode of the data directory that was passed to TieTo(). The path
+  // is empty before that call.
   std::string tied_path_;
   uint64_t tied_device_ = 0;
   uint64_t tied_inode_ = 0;

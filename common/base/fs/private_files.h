@@ -5,8 +5,8 @@
 
 namespace conclave {
 
-// These functions protect records and the hashes of passwords from the accounts of a machine that
-// are neither the owner of the files nor in their group.
+// These functions remove the Unix permissions for "others", so that other users of the machine
+// cannot read records or password hashes.
 
 // Removes the permissions of other accounts from `directory`. Logs a warning if that fails.
 void CloseToOthers(const std::string& directory);

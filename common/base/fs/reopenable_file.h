@@ -16,8 +16,9 @@ namespace conclave {
 
 // What the operating system knows about an open file.
 struct FileInfo {
-  // These values differ between two files that have had the same path. The time of creation is
-  // needed because a file system may give the inode number of a deleted file to a new one.
+  // Identifies a file, to detect that another file has replaced it at the same path. The time of
+  // creation is needed because a file system may give the inode number of a deleted file to a new
+  // one.
   struct Identity {
     uint32_t device_major = 0;
     uint32_t device_minor = 0;
@@ -31,7 +32,7 @@ struct FileInfo {
   bool is_regular = false;
 };
 
-// `path` is only used in the error.
+// Returns the identity, size and type of the open file `fd`. `path` is only used in the error.
 absl::StatusOr<FileInfo> ReadFileInfo(int fd, const std::string& path);
 
 // The descriptor of a file that is in use for a long time. DescriptorCache may close the descriptor
@@ -48,9 +49,10 @@ class ReopenableFile {
 
   // Keeps the descriptor open until EndUse(). Returns false if the descriptor is closed.
   bool TryBeginUse();
-  // `changed` says whether this use may have changed the file.
+  // Ends the use that TryBeginUse() began. `changed` is true if the caller may have modified the
+  // file.
   void EndUse(bool changed);
-  // Call this only between TryBeginUse() and EndUse().
+  // Returns the file descriptor. Call this only between TryBeginUse() and EndUse().
   int fd() const { return fd_.get(); }
 
   // These functions write to disk. Call them only between TryBeginUse() and EndUse(). After one of
@@ -65,7 +67,7 @@ class ReopenableFile {
   // changes may be lost then, so the file must not be changed any more.
   absl::Status sync_error() const;
   // Returns true if the file has changes that no successful sync has covered. Returns false after a
-  // failed sync, because another one would prove nothing.
+  // failed sync, because a retry could report success without writing the data.
   bool NeedsSync() const;
 
   // The functions below are for DescriptorCache, which calls them under its lock.
@@ -82,7 +84,7 @@ class ReopenableFile {
   absl::Status RememberSyncError(const char* operation, int error)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(sync_mutex_);
 
-  // The parts of `state_`: the number of users at present, the number of all uses until now, and
+  // The bit fields of `state_`: the number of current users, the number of all uses until now, and
   // whether the descriptor is closed. TryClose() closes the file only if all of them are unchanged
   // since it checked for unsynced changes.
   static constexpr uint64_t kUsers = 0xffff;
@@ -100,18 +102,19 @@ class ReopenableFile {
   std::atomic<uint64_t> synced_changes_ = 0;
 
   // Linux reports a write error to only one of several syncs that run at the same time. The lock
-  // makes the others wait for the result.
+  // serializes the syncs, so that all callers see the error.
   Mutex sync_mutex_;
   std::atomic<bool> has_sync_error_ = false;
-  // Written once, before `has_sync_error_` becomes true. It has no annotation, because
-  // sync_error() reads it without the lock after that.
+  // The error of the first failed sync. It is written once, before `has_sync_error_` becomes true,
+  // so sync_error() can read it without the lock.
   absl::Status sync_error_;
 };
 
 // Keeps the descriptor of a file open while this object exists.
 class DescriptorLease {
  public:
-  // Takes over a use that has begun already.
+  // The caller must have called TryBeginUse() or ReopenAndBeginUse(). The destructor calls
+  // EndUse().
   explicit DescriptorLease(ReopenableFile& file) : file_(&file) {}
   DescriptorLease(DescriptorLease&& other) noexcept
       : file_(std::exchange(other.file_, nullptr)), changes_file_(other.changes_file_) {}
@@ -122,7 +125,7 @@ class DescriptorLease {
   }
 
   int fd() const { return file_->fd(); }
-  // Call this before the file is changed.
+  // Marks the file as needing a sync. Call this before modifying the file.
   void set_changes_file() { changes_file_ = true; }
 
  private:

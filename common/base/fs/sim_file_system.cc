@@ -29,8 +29,7 @@ absl::Status IoError(const char* operation, const std::string& path, int error) 
 }
 
 absl::Status Dead(const char* operation, const std::string& path) {
-  return MakeError(v1::STORAGE_ERROR,
-                   absl::StrCat(operation, " ", path, ": the simulated machine has stopped"));
+  return MakeError(v1::STORAGE_ERROR, operation, " ", path, ": the simulated machine has stopped");
 }
 
 // The result refers to `path`.
@@ -633,8 +632,7 @@ absl::StatusOr<std::unique_ptr<FileLock>> SimFileSystem::Lock(const std::string&
   const MutexLock lock(disk_->mutex);
   const NodePtr node = disk_->Find(path).node;
   if (node->locked) {
-    return MakeError(v1::STORAGE_ERROR,
-                     absl::StrCat(path, " is locked: another process uses this directory"));
+    return MakeError(v1::STORAGE_ERROR, path, " is locked: another process uses this directory");
   }
   node->locked = true;
   disk_->locked.push_back(node);

@@ -62,10 +62,11 @@ class SimFileSystem : public FileSystem {
   // locks are released, and planned failures are cancelled.
   void KillProcess();
 
-  // Makes the `nth` sync or write-back of a file, a directory or the disk from now on fail (1 is
-  // the next one). File contents that it should have synced do not become durable, even if later
-  // syncs succeed, until they are written again. Linux behaves the same way, because it marks pages
-  // that it could not write as clean. Names become durable with the next successful sync.
+  // Injects a failure into the `nth` sync or write-back from now (1 is the next one). Syncs of
+  // files, of directories and of the whole disk count. File contents that it should have synced do
+  // not become durable, even if later syncs succeed, until they are written again. Linux behaves
+  // the same way, because it marks pages that it could not write as clean. Names become durable
+  // with the next successful sync.
   void FailSync(int nth);
   // Makes the `nth` append from now on fail without changing the file.
   void FailAppend(int nth);
@@ -87,15 +88,16 @@ class SimFileSystem : public FileSystem {
   // changes of names). After that every call fails until Crash() or KillProcess(). Tests use it to
   // crash at each step of an operation.
   void StopAfter(uint64_t operations);
-  // Returns the number of changes so far, as StopAfter() counts them.
+  // Returns the number of writes, syncs and other modifying operations so far, as StopAfter()
+  // counts them.
   uint64_t operations() const;
   // Returns the total size of all files in bytes.
   uint64_t used_bytes() const;
   // Returns how many bytes at the beginning of a file would certainly survive a crash. Returns 0 if
   // the name of the file might not survive.
   uint64_t DurableSize(const std::string& path) const;
-  // Returns up to `length` of the bytes that DurableSize() counts, from `offset` on. Where the file
-  // was overwritten without a sync, returns the old bytes.
+  // Reads up to `length` bytes at `offset`, but only data that would certainly survive a crash.
+  // Where the file was overwritten without a sync, returns the old bytes.
   std::string ReadDurable(const std::string& path, uint64_t offset, size_t length) const;
 
  private:
@@ -103,7 +105,8 @@ class SimFileSystem : public FileSystem {
   class SimFile;
   class SimLock;
 
-  // Shared with open files and locks, which may outlive this object.
+  // The state of the simulated disk. It is shared with open files and locks, which may outlive this
+  // object.
   const std::shared_ptr<Disk> disk_;
 };
 

@@ -20,7 +20,8 @@ struct Metric {
   MetricType type;
   // One sentence: what the value is, and its unit.
   const char* help;
-  // True if two values of one series combine to their maximum, and not to their sum.
+  // If true, MetricSamples::Merge() takes the maximum of two values of a series instead of their
+  // sum.
   bool is_maximum = false;
 };
 

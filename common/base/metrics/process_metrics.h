@@ -8,15 +8,15 @@
 
 namespace conclave {
 
-// Adds the metrics of this process that do not depend on what it does: processor time, memory and
+// Adds the standard process metrics: processor time, memory and
 // open files. Reads /proc, which takes less than a millisecond. Thread-safe.
 void AddProcessMetrics(MetricSamples& samples);
 
-// Adds the durations of the syncs of a log: "partition" or "raft".
+// Adds a histogram of fsync durations. `log` is the kind of log: "partition" or "raft".
 void AddSyncMetrics(const std::string& log, const DurationHistogram& durations,
                     MetricSamples& samples);
 
-// The definitions of these metrics, for docs/metrics.md.
+// Returns the definitions of the process and fsync metrics, for docs/metrics.md.
 std::span<const Metric* const> ProcessMetrics();
 
 }  // namespace conclave

@@ -22,16 +22,16 @@ class LineWriter {
   // Returns the line that stands in the place of `count` dropped lines.
   using DescribeGap = std::function<std::string(uint64_t count)>;
 
-  // `descriptor` must stay open. At most `max_bytes` wait for it.
+  // `descriptor` must stay open. The writer buffers at most `max_bytes`.
   LineWriter(int descriptor, size_t max_bytes, DescribeGap describe_gap);
   // Waits without a limit until all lines are written.
   ~LineWriter();
 
-  // Never blocks. `line` includes its line break.
+  // Queues a line for writing, and never blocks. `line` includes its line break.
   void Add(std::string line);
   // Waits until all lines are written. Returns false if `timeout` has passed first.
   bool Flush(std::chrono::milliseconds timeout);
-  // The number of lines that did not fit, or whose write has failed.
+  // The number of lines that did not fit into the buffer, or whose write has failed.
   uint64_t dropped() const;
 
  private:
@@ -41,7 +41,8 @@ class LineWriter {
   };
 
   void Run();
-  // Returns nullptr if the thread must end. The text stays valid until FinishLine().
+  // Waits for the next line to write. Returns nullptr if the thread must end. The text stays valid
+  // until FinishLine().
   const std::string* AwaitLine();
   void FinishLine(bool is_written);
 
@@ -50,7 +51,7 @@ class LineWriter {
   const DescribeGap describe_gap_;
   mutable Mutex mutex_;
   CondVar changed_;
-  // A line stays here while the thread writes it.
+  // The queue of unwritten lines. A line stays here while the thread writes it.
   std::deque<Line> lines_ ABSL_GUARDED_BY(mutex_);
   size_t bytes_ ABSL_GUARDED_BY(mutex_) = 0;
   uint64_t dropped_ ABSL_GUARDED_BY(mutex_) = 0;

@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <string>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 
 namespace conclave {
@@ -52,10 +51,9 @@ void RaiseOpenFilesLimit() {
 
 absl::Status CheckOpenFilesLimit() {
   if (Limit() >= kLeast) return absl::OkStatus();
-  return MakeError(
-      v1::INVALID_CONFIG,
-      absl::StrCat("the limit of open files is ", Limit(), ", but a server needs at least ", kLeast,
-                   ". Raise the limit (ulimit -n, or LimitNOFILE in the systemd unit)"));
+  return MakeError(v1::INVALID_CONFIG, "the limit of open files is ", Limit(),
+                   ", but a server needs at least ", kLeast,
+                   ". Raise the limit (ulimit -n, or LimitNOFILE in the systemd unit)");
 }
 
 bool LeavesDescriptors(int fd, int others) {

@@ -26,8 +26,9 @@ bool LeavesDescriptors(int fd, int others);
 // briefly opened files and outgoing connections to other nodes need them.
 inline constexpr int kDescriptorsBesideConnections = 16;
 
-// Returns the number of descriptors that log files may keep open. They leave the reserve above,
-// plus a quarter of the limit (32 to 1,024) for connections.
+// Returns the number of descriptors that log files may keep open. The log files leave
+// kDescriptorsBesideConnections descriptors free, plus a quarter of the limit (32 to 1,024) for
+// connections.
 size_t MaxLogDescriptors();
 
 }  // namespace conclave

@@ -15,8 +15,8 @@ void InitLogging(const char* program);
 // Otherwise the next opened files would get these numbers, and messages for stderr would be written
 // into a log of a partition. Reading from the new descriptor 0 and writing to 1 and 2 fails, as it
 // does with closed ones. This runs automatically before main() and before shared libraries are
-// initialized, because gRPC's library already opens a file then. A program has this if it calls any
-// function of this header.
+// initialized, because gRPC's library already opens a file then. The linker includes this function
+// in every program that calls any function of this header.
 void OpenStandardStreams();
 
 // Waits for SIGTERM or SIGINT, and makes the process ignore SIGPIPE. Create it before any thread is

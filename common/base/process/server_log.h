@@ -6,7 +6,7 @@
 
 namespace conclave {
 
-// The log of a program that runs for long. All functions but the first are thread-safe.
+// The log of a long-running program. All functions except StartServerLog() are thread-safe.
 
 // Sends glog's messages to stderr, one per line, with times in UTC. No thread waits for stderr: up
 // to 4 MiB of lines wait in memory, and further ones are dropped. If stderr is systemd's journal,

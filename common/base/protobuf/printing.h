@@ -10,9 +10,9 @@
 namespace conclave {
 
 struct JsonStyle {
-  // Uses the names in the .proto file instead of their forms in camel case.
+  // If true, the JSON uses the field names in the .proto file instead of their forms in camel case.
   bool has_proto_names = true;
-  // Also prints the fields that have their default values.
+  // If true, the JSON includes the fields that have their default values.
   bool has_defaults = false;
   bool is_indented = false;
 };

@@ -16,8 +16,8 @@ class Random {
   explicit Random(uint64_t seed);
 
   // Returns an independent generator for one purpose, such as "network". It depends only on the
-  // seed and on `salt`, not on how many numbers have been drawn. A new use of one generator
-  // therefore does not change the numbers of the others.
+  // seed and on `salt`, not on how many numbers have been drawn. Drawing more numbers from one
+  // forked generator therefore does not affect any other generator.
   Random Fork(std::string_view salt) const;
 
   uint64_t Next();

@@ -5,9 +5,10 @@
 
 namespace conclave {
 
-// The reasons for which records may leave a disk or the bucket. Section 9 of docs/semantics.md
-// defines them. Code that decides to delete records must name one, which
-// tools/lib/deletion_reasons.py checks. That something was not found is never a reason.
+// The reasons for which records may be deleted from a disk or the bucket. Section 9 of
+// docs/semantics.md defines them. Code that decides to delete records must name a reason, which
+// tools/lib/deletion_reasons.py checks. Data must never be deleted merely because a lookup has not
+// found it.
 enum class DeletionReason {
   kRetention,
   kCompaction,

@@ -28,8 +28,8 @@ using LogIndex = StrongInt<struct LogIndexTag, uint64_t>;
 
 using ClusterId = Uuid<struct ClusterIdTag>;
 
-// Identifies one history of a cluster's metadata. The controller quorum gets a new random id when
-// it is founded, and with each recovery.
+// Identifies one history (sequence of changes) of a cluster's metadata. The controller quorum gets
+// a new random id when it is bootstrapped, and with each recovery.
 using QuorumId = Uuid<struct QuorumIdTag>;
 
 // The id of one data directory of one node (KIP-858). Formatting a directory gives it a new random

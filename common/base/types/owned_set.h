@@ -10,9 +10,9 @@
 
 namespace conclave {
 
-// Owns objects, and finds them by their addresses. It destroys them in the order of their arrival.
-// A plain map would use the order of the addresses, which differs between runs, so a simulation
-// could not be repeated. Not thread-safe.
+// Owns objects, and finds them by their addresses. It destroys them in insertion order. A plain map
+// would use the order of the addresses, which differs between runs, so a simulation could not be
+// repeated. Not thread-safe.
 template <class T>
 class OwnedSet {
  public:
@@ -32,7 +32,7 @@ class OwnedSet {
     const auto node = entries_.extract(object);
     return node ? std::move(node.mapped().object) : nullptr;
   }
-  // Removes all objects, and returns them in the order of their arrival.
+  // Removes all objects, and returns them in insertion order.
   std::vector<std::unique_ptr<T>> TakeAll() {
     std::vector<Entry> sorted;
     for (auto& [address, entry] : std::exchange(entries_, {})) sorted.push_back(std::move(entry));

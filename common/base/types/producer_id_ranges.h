@@ -5,8 +5,8 @@
 
 namespace conclave {
 
-// Transaction coordinators assign the producer ids from this one on. The controller assigns the
-// lower ones.
+// Transaction coordinators assign the producer ids at or above this value. The controller assigns
+// all lower ids.
 inline constexpr int64_t kFirstTransactionalProducerId = int64_t{1} << 62;
 
 }  // namespace conclave

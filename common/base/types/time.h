@@ -7,8 +7,8 @@
 #include <ostream>
 #include <string>
 
-// Time types for the protocol cores. Unlike <chrono>, they give no access to a clock, so that the
-// cores cannot read the time themselves.
+// Time types for the protocol cores (deterministic state machines without I/O). Unlike <chrono>,
+// they give no access to a clock, so that the cores cannot read the time themselves.
 namespace conclave {
 
 // A time span in nanoseconds; it may be negative.

@@ -7,15 +7,18 @@ namespace conclave {
 
 // The controller's settings for the balancer (docs/balancing.md).
 struct BalanceConfig {
-  // The time between two plans while no move is running. Zero: the balancer moves nothing.
+  // How often the balancer plans replica moves while no move is running. Zero: the balancer moves
+  // nothing.
   Duration interval = Duration::Seconds(10);
-  // The balancer waits this long after a broker has stopped or started.
+  // After a broker has stopped or started, the balancer waits this long before it plans moves.
   Duration settle_time = Duration::Seconds(30);
-  // The replicas of a broker or directory that has been gone for this long are made again.
+  // When a broker or directory has been down for this long, its replicas are re-created elsewhere.
   Duration gone_time = Duration::Seconds(30 * 60);
-  // The balancer fills no disk above this, and moves replicas away from fuller ones.
+  // The balancer fills no disk above this percentage, and moves replicas away from disks that
+  // exceed it.
   int max_disk_percent = 80;
-  // A move that is not needed for safety stays this far below max_disk_percent.
+  // A move that is not needed for safety must leave the target disk this many percentage points
+  // below max_disk_percent.
   static constexpr int kFillMarginPercent = 5;
 };
 

@@ -5,7 +5,6 @@
 #include <set>
 
 #include "absl/strings/ascii.h"
-#include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
@@ -46,10 +45,9 @@ absl::StatusOr<std::vector<ListenerConfig>> FurtherListeners(const Settings& set
   for (const ListenerConfig& listener : listeners) {
     const bool is_default = listener.name == kDefaultListener;
     if (is_default || (kafka && listener.name == kKafkaListener)) {
-      return MakeError(
-          v1::INVALID_CONFIG,
-          absl::StrCat("listeners: the name ", listener.name, " belongs to the setting ",
-                       is_default ? "listener" : "kafka.listener", "; choose another name"));
+      return MakeError(v1::INVALID_CONFIG, "listeners: the name ", listener.name,
+                       " belongs to the setting ", is_default ? "listener" : "kafka.listener",
+                       "; choose another name");
     }
     RETURN_IF_ERROR(CheckAdvertised(listener.address, listener.advertised,
                                     "listeners: the address of " + listener.name + ",",
@@ -72,10 +70,9 @@ absl::Status CheckDistinctAddresses(const BrokerConfig& config) {
   for (const ListenerConfig& listener : config.further_listeners) {
     const auto [other, is_new] = names.emplace(ToString(listener.address), listener.name);
     if (is_new || listener.address.port == 0) continue;
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat("the listeners \"", other->second, "\" and \"", listener.name,
-                                  "\" both have the address ", other->first,
-                                  "; give each listener a port of its own"));
+    return MakeError(v1::INVALID_CONFIG, "the listeners \"", other->second, "\" and \"",
+                     listener.name, "\" both have the address ", other->first,
+                     "; give each listener a port of its own");
   }
   return absl::OkStatus();
 }
@@ -95,9 +92,8 @@ absl::StatusOr<std::vector<std::string>> DataDirectories(const Settings& setting
   for (const auto path : absl::StrSplit(*list, ','))
     paths.emplace_back(absl::StripAsciiWhitespace(path));
   if (paths.size() <= kMaxDirectories && std::ranges::count(paths, "") == 0) return paths;
-  return MakeError(v1::INVALID_CONFIG,
-                   absl::StrCat("data.dirs must have 1 to ", kMaxDirectories,
-                                " paths, separated by commas, and none of them may be empty"));
+  return MakeError(v1::INVALID_CONFIG, "data.dirs must have 1 to ", kMaxDirectories,
+                   " paths, separated by commas, and none of them may be empty");
 }
 
 absl::StatusOr<std::set<std::string>> SaslPlaintextListeners(const Settings& settings,
@@ -118,8 +114,7 @@ absl::StatusOr<std::set<std::string>> SaslPlaintextListeners(const Settings& set
       problem = "is also in tls.listener.dirs; remove it from one of the two settings";
     }
     if (problem != nullptr)
-      return MakeError(v1::INVALID_CONFIG,
-                       absl::StrCat("sasl.plaintext.listeners: \"", name, "\" ", problem));
+      return MakeError(v1::INVALID_CONFIG, "sasl.plaintext.listeners: \"", name, "\" ", problem);
     names.insert(name);
   }
   return names;

@@ -33,15 +33,16 @@ struct KafkaLimits {
 
 // How a broker uses the bucket of its cluster.
 struct BucketConfig {
-  // The directories that may contain the bucket, and the endpoints of the allowed stores.
+  // The allowlist for the bucket's location: parent directories, and endpoints of object stores.
   std::vector<std::string> allowed = {};
-  // Each path is empty if it is not set.
+  // The files with the credentials and the CA certificates for the object store; empty if not set.
   std::string credentials_file = {};
   std::string ca_file = {};
   // The memory, in bytes, for records that consumers read from the bucket.
   size_t cache_bytes = size_t{256} << 20;
-  // A leader uploads when this many bytes wait, or when the oldest have waited for this time.
+  // A leader starts an upload when this many bytes are waiting to be uploaded.
   uint64_t upload_bytes = uint64_t{64} << 20;
+  // A leader also starts an upload when the oldest waiting record has waited for this long.
   Duration upload_interval = Duration::Seconds(240);
 };
 
@@ -51,14 +52,16 @@ struct BrokerConfig {
   Endpoint listener;
   // The address that clients and other brokers connect to. Absent: the address of the listener.
   std::optional<Endpoint> advertised_listener;
-  // All other listeners for clients.
+  // The client listeners in addition to `listener`.
   std::vector<ListenerConfig> further_listeners;
   KafkaLimits kafka;
-  // The settings grpc.max.connections, grpc.buffer.bytes and request.memory.bytes.
+  // The limits for gRPC connections and request memory: the settings grpc.max.connections,
+  // grpc.buffer.bytes and request.memory.bytes.
   size_t grpc_max_connections = 10'000;
   size_t grpc_buffer_bytes = size_t{512} << 20;
   size_t request_memory_bytes = size_t{512} << 20;
-  // The settings coordinator.stored.bytes and coordinator.active.bytes.
+  // The memory limits of the coordinators: the settings coordinator.stored.bytes and
+  // coordinator.active.bytes.
   size_t coordinator_stored_bytes = size_t{1} << 30;
   size_t coordinator_active_bytes = size_t{1} << 30;
   bool auto_create_topics = false;
@@ -66,14 +69,15 @@ struct BrokerConfig {
   int32_t default_partitions = 1;
   // The address for requests of monitoring systems.
   Endpoint http_listener;
-  // True if the node must not start without that address, because the user has set it.
+  // True if the user has set `http.listener`. The node then fails to start if it cannot listen
+  // there.
   bool requires_http = false;
   SecurityConfig security;
   BucketConfig bucket;
-  // There is at least one directory.
+  // The data directories of the broker; at least one.
   std::vector<std::string> data_dirs;
-  // The number of shards. Each directory has at least one shard in any case. 0: as many as the CPUs
-  // allow.
+  // The number of shards (threads that own partitions). Each data directory gets at least one
+  // shard. 0: the number of CPUs decides.
   int threads = 0;
   std::vector<Endpoint> controllers;
   // The rack of the broker; empty if it is not set.
@@ -88,7 +92,8 @@ struct BrokerConfig {
   // The memory, in bytes, in which the broker keeps the most recently appended records. Absent:
   // it depends on the number of shards.
   std::optional<size_t> tail_bytes;
-  // Copies of replicas slow down to this many bytes per second while they delay producers.
+  // Replica copying is throttled while it delays producers, but not below this rate in bytes per
+  // second.
   uint64_t copy_floor = uint64_t{8} << 20;
   int sync_threads = 12;
   int read_threads = 4;
@@ -104,14 +109,16 @@ struct BrokerConfig {
   Duration consumer_heartbeat_interval = Duration::Seconds(5);
   Duration transaction_max_timeout = Duration::Seconds(15 * 60);
   Duration transactional_id_expiration = Duration::Seconds(7 * 24 * 3600);
-  // How long the replicas remember an idle producer, and how many they remember together.
+  // How long the replicas remember an idle producer.
   Duration producer_id_expiration = Duration::Seconds(24 * 3600);
+  // The maximum number of producer state entries in all replicas of the broker together.
   int64_t producer_entries_max = 1'000'000;
   int kafka_transaction_version = 2;
   std::string log_level = "info";
-  // No setting changes this. The simulation begins near the last epoch of transactional producers.
+  // The epoch of a new transactional producer. Only simulations set it, to test epoch overflow.
   ProducerEpoch first_producer_epoch;
-  // The settings from which the other fields were made, for clients that ask for them.
+  // The raw settings behind this configuration, kept for clients that describe the broker's
+  // settings.
   std::optional<Settings> settings;
 };
 
@@ -119,7 +126,7 @@ struct BrokerConfig {
 // value for every required setting. Returns INVALID_CONFIG if settings contradict each other.
 absl::StatusOr<BrokerConfig> MakeBrokerConfig(const Settings& settings);
 
-// Returns the configuration of the file with the values that the metadata has for this broker.
+// Returns `config`, overridden by the dynamic settings that the metadata stores for this broker.
 BrokerConfig WithLiveSettings(BrokerConfig config, const SettingMap& stored);
 
 }  // namespace conclave

@@ -15,8 +15,8 @@ namespace conclave {
 // for topics, and those settings of brokers and controllers that need no restart.
 const SettingsSchema& ClusterSettings();
 
-// A SettingsSchema::KeyAdvice for the file of a node. It names the command for a key that belongs
-// to the cluster.
+// Returns advice for an operator who has put the cluster setting `key` into a node's configuration
+// file. The advice shows the command that sets it. Used as a SettingsSchema::KeyAdvice.
 std::string AdviseClusterSetting(const std::string& key, const std::string& value);
 
 // The places in which one node looks for a setting.
@@ -40,7 +40,7 @@ std::vector<OriginatedValue> ValuesOf(const SettingDefinition& definition,
 // Returns a list such as "a=1, b is unset" for a log. It is empty if nothing has changed.
 std::string DescribeChanges(const SettingMap& before, const SettingMap& after);
 
-// Convert the settings of a node's file for a response, and back.
+// The settings of a node's configuration file, as a response carries them.
 using SettingList = google::protobuf::RepeatedPtrField<v1::BrokerSetting>;
 SettingList ListSettings(const Settings& settings);
 SettingMap GivenSettings(const SettingList& list);

@@ -5,7 +5,6 @@
 #include <string_view>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/config/cluster_settings.h"
@@ -126,9 +125,8 @@ absl::StatusOr<BootstrapController> ParseBootstrapController(std::string_view te
   const char* end = text.data() + std::min(at, text.size());
   const auto parsed = std::from_chars(text.data(), end, id);
   if (at == std::string_view::npos || parsed.ec != std::errc() || parsed.ptr != end || id < 0) {
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat("controller.bootstrap: '", std::string(text),
-                                  "' is not valid; write id@host:port, such as 1@10.0.0.1:7300"));
+    return MakeError(v1::INVALID_CONFIG, "controller.bootstrap: '", std::string(text),
+                     "' is not valid; write id@host:port, such as 1@10.0.0.1:7300");
   }
   ASSIGN_OR_RETURN(auto endpoint, ParseEndpoint(text.substr(at + 1)));
   return BootstrapController{NodeId(id), std::move(endpoint)};

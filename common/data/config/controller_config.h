@@ -30,32 +30,37 @@ struct ControllerConfig {
   std::optional<Endpoint> advertised_listener;
   // The address for requests of monitoring systems.
   Endpoint http_listener;
-  // True if the node must not start without that address, because the user has set it.
+  // True if the user has set `http.listener`. The node then fails to start if it cannot listen
+  // there.
   bool requires_http = false;
   SecurityConfig security;
   std::string data_dir;
-  // Addresses of other controllers, in addition to those in the log.
+  // Addresses of other controllers, in addition to the addresses in the Raft log.
   std::vector<BootstrapController> bootstrap;
   Duration heartbeat_interval;
-  // Each election timeout is a random value between these two.
+  // Each election timeout is a random value between this minimum and `election_timeout_max`.
   Duration election_timeout_min;
   Duration election_timeout_max;
   Duration broker_session_timeout;
   Duration broker_session_grace;
-  // How long a replica that has lost power waits for the other eligible replicas.
+  // How long an election waits for the other eligible replicas before it chooses a replica that has
+  // lost power.
   Duration power_loss_election_wait = Duration::Seconds(30);
   // How often the controller moves leaderships back to the preferred replicas. Zero: never.
   Duration leader_balance_interval;
   BalanceConfig balance;
 
-  // The controller writes a snapshot when the entries since the last one have this size, or the
-  // first of them has this age.
+  // The controller writes a snapshot when the log has grown by this many bytes since the last
+  // snapshot.
   uint64_t snapshot_bytes = 4 << 20;
+  // The controller also writes a snapshot when the first entry after the last snapshot has this
+  // age.
   Duration snapshot_interval = Duration::Seconds(3600);
   // The log keeps at least this many entries before the newest snapshot.
   uint64_t retained_entries = 1000;
   std::string log_level = "info";
-  // The settings from which the other fields were made, for clients that ask for them.
+  // The raw settings behind this configuration, kept for clients that describe the controller's
+  // settings.
   std::optional<Settings> settings;
 };
 
@@ -63,7 +68,7 @@ struct ControllerConfig {
 // a value for every required setting. Returns INVALID_CONFIG if settings contradict each other.
 absl::StatusOr<ControllerConfig> MakeControllerConfig(const Settings& settings);
 
-// Returns the configuration of the file with the values that the metadata has for the cluster.
+// Returns `config`, overridden by the dynamic settings that the metadata stores for the cluster.
 ControllerConfig WithLiveSettings(ControllerConfig config, const SettingMap& stored);
 
 }  // namespace conclave

@@ -136,18 +136,16 @@ SettingDefinition LogLevelSetting() {
 absl::Status CheckAdvertised(const Endpoint& listener, const std::optional<Endpoint>& advertised,
                              const std::string& key, const std::string& advertised_key) {
   if (advertised && advertised->port == 0) {
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat(advertised_key, " ", ToString(*advertised),
-                                  " has port 0, and clients cannot connect to port 0; set the "
-                                  "port, or remove the setting to advertise the listener"));
+    return MakeError(v1::INVALID_CONFIG, advertised_key, " ", ToString(*advertised),
+                     " has port 0, and clients cannot connect to port 0; set the "
+                     "port, or remove the setting to advertise the listener");
   }
   if (!IsWildcard(advertised.value_or(listener))) return absl::OkStatus();
-  return MakeError(
-      v1::INVALID_CONFIG,
-      absl::StrCat(advertised ? advertised_key : key, " ", ToString(advertised.value_or(listener)),
+  return MakeError(v1::INVALID_CONFIG, advertised ? advertised_key : key, " ",
+                   ToString(advertised.value_or(listener)),
                    " means every address of this machine, so clients on other machines cannot "
                    "connect to it; set ",
-                   advertised_key, " to a host:port that they can reach"));
+                   advertised_key, " to a host:port that they can reach");
 }
 
 }  // namespace conclave

@@ -7,8 +7,8 @@
 
 #include "common/data/config/setting.h"
 
-// Short functions that define the settings of a server. A change requires a restart, unless the
-// definition has passed through Live().
+// Helpers that define the settings of a server. Changing a setting requires a restart, unless its
+// definition is wrapped in Live().
 namespace conclave {
 
 SettingDefinition RequiredId(std::string key, std::string documentation);

@@ -26,7 +26,7 @@ struct DeletedTopicPolicy {
            kept_partitions > other.kept_partitions;
   }
 
-  // Zero: every deletion purges the topic.
+  // How long a deleted topic can be undeleted. Zero: a deleted topic is purged at once.
   Duration retention = Duration::Seconds(3600);
   uint64_t free_bytes_min = uint64_t{1} << 30;
   size_t kept_partitions = 10'000;

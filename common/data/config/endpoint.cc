@@ -23,8 +23,8 @@ constexpr char kUsualForm[] = "write host:port, as in localhost:7400";
 
 absl::Status Refused(std::string_view text, const std::string& why, const std::string& advice) {
   const std::string shown = absl::CHexEscape(std::string(text.substr(0, 80)));
-  return MakeError(v1::INVALID_CONFIG,
-                   absl::StrCat("'", shown, "' is not a valid endpoint: ", why, "; ", advice));
+  return MakeError(v1::INVALID_CONFIG, "'", shown, "' is not a valid endpoint: ", why, "; ",
+                   advice);
 }
 
 bool IsHostCharacter(char c) {

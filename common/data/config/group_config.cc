@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "absl/strings/ascii.h"
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/data/config/definitions.h"
 #include "common/data/feature/release.h"
@@ -140,9 +139,9 @@ absl::Status CheckGroupSettings(const SettingMap& stored) {
   const auto start = stored.find(kShareStartKey);
   if (start == stored.end() || (start->second.size() <= 100 && ParseShareStart(start->second)))
     return absl::OkStatus();
-  return MakeError(v1::INVALID_CONFIG, absl::StrCat(kShareStartKey,
-                                                    " must be earliest, latest, or an age such as "
-                                                    "by_duration:PT2H or by_duration:P7D"));
+  return MakeError(v1::INVALID_CONFIG, kShareStartKey,
+                   " must be earliest, latest, or an age such as "
+                   "by_duration:PT2H or by_duration:P7D");
 }
 
 std::optional<Duration> SessionTimeoutOfGroup(const SettingMap& stored) {

@@ -16,7 +16,8 @@ inline constexpr char kDeadLetterTopic[] = "errors.deadletterqueue.topic.name";
 // All settings that a group can have (KIP-848).
 const SettingsSchema& GroupSettings();
 
-// Checks the forms of values that GroupSettings() treats as any text. Returns INVALID_CONFIG.
+// Checks the syntax of the group settings that the schema accepts as free text. Returns
+// INVALID_CONFIG.
 absl::Status CheckGroupSettings(const SettingMap& stored);
 
 // Returns consumer.session.timeout.ms; nullopt if the group's settings have no valid value for it.
@@ -29,7 +30,7 @@ struct ShareGroupConfig {
     Duration age = {};
   };
 
-  // Absent: the group does not set share.auto.offset.reset.
+  // Where the share group starts to read (share.auto.offset.reset); absent if not set.
   std::optional<Start> start;
   bool read_committed = false;
   Duration lock_duration;
@@ -42,7 +43,7 @@ struct ShareGroupConfig {
   int32_t delivery_limit = 0;
   Duration retry_delay;
   Duration max_retry_delay;
-  // Empty: the group has no dead letters.
+  // The topic that receives the group's failed records; empty if there is none.
   std::string dead_letter_topic;
   bool copies_dead_records = true;
 };

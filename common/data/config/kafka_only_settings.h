@@ -8,13 +8,12 @@
 namespace conclave {
 
 // Returns the topic settings of Kafka 4.4 that have no effect here, with Kafka's defaults. Topics
-// accept them, because programs such as Kafka Streams and MirrorMaker set them. A value that would
-// promise a missing feature is refused.
+// accept them, because programs such as Kafka Streams and MirrorMaker set them. A value that asks
+// for a feature that Conclave lacks is refused.
 std::vector<SettingDefinition> KafkaOnlyTopicSettings();
 
-// Returns the settings that Kafka's tools change on running brokers, and that Conclave's files do
-// not have: the limits of the reassignment tool, and sizes of threads and buffers that have no
-// effect here.
+// Returns the dynamic broker settings that exist only for compatibility with Kafka's tools. They
+// are the reassignment throttles, and thread counts and buffer sizes that Conclave ignores.
 std::vector<SettingDefinition> KafkaOnlyBrokerSettings();
 
 }  // namespace conclave

@@ -24,8 +24,8 @@ struct NamedEntry {
 };
 
 absl::Status InvalidEntry(const char* key, std::string_view entry, std::string_view why) {
-  return MakeError(v1::INVALID_CONFIG, absl::StrCat(key, ": \"", std::string(entry),
-                                                    "\" is invalid: ", std::string(why)));
+  return MakeError(v1::INVALID_CONFIG, key, ": \"", std::string(entry),
+                   "\" is invalid: ", std::string(why));
 }
 
 // Splits "a=x, b=y". `form` describes a correct entry.
@@ -86,9 +86,8 @@ absl::Status CheckListenerName(std::string_view name) {
       name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-_") == std::string_view::npos) {
     return absl::OkStatus();
   }
-  return MakeError(v1::INVALID_CONFIG,
-                   absl::StrCat("the name of a listener must have 1 to ", kMaxListenerNameLength,
-                                " lower-case letters, digits, \"-\" and \"_\""));
+  return MakeError(v1::INVALID_CONFIG, "the name of a listener must have 1 to ",
+                   kMaxListenerNameLength, " lower-case letters, digits, \"-\" and \"_\"");
 }
 
 absl::StatusOr<std::vector<ListenerConfig>> ParseListeners(std::string_view listeners,

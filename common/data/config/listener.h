@@ -28,7 +28,7 @@ struct ListenerConfig {
   std::string name;
   ListenerProtocol protocol = ListenerProtocol::kGrpc;
   Endpoint address;
-  // The address that clients are told. Absent: `address`.
+  // The address that is advertised to clients. If it is absent, `address` is advertised.
   std::optional<Endpoint> advertised = std::nullopt;
 
   friend bool operator==(const ListenerConfig&, const ListenerConfig&) = default;

@@ -31,7 +31,7 @@ class LiveReader {
     if (Reads(key)) field = static_cast<Integer>(settings_.Integer(key));
   }
 
-  // Ends the process if the schema has a live setting that was not read.
+  // Ends the process if the schema has a dynamic setting that was not read.
   void CheckComplete() const;
 
  private:

@@ -6,9 +6,9 @@
 
 namespace conclave {
 
-// Compares two sets of stored settings of one topic. Returns the settings by which `next` would
-// remove records that `current` keeps, each with its value in `current`, even if that is the
-// default. After these values are set in `next`, the result is empty.
+// Finds the topic settings whose change from `current` to `next` would delete more records. Returns
+// these settings with their current values, including defaults. Putting the result into `next`
+// prevents the deletion.
 std::map<std::string, std::string> SettingsToKeepRecords(
     const std::map<std::string, std::string>& current,
     const std::map<std::string, std::string>& next);
@@ -18,8 +18,8 @@ std::map<std::string, std::string> SettingsToKeepRecords(
 std::string DescribeAddedDeletion(const std::map<std::string, std::string>& current,
                                   const std::map<std::string, std::string>& next);
 
-// Does the same for two sets of stored settings of one group, and the records that have failed in
-// it.
+// Compares two sets of settings of a share group. Returns a warning for operators if `next` would
+// discard failed records that `current` keeps as dead letters; otherwise an empty text.
 std::string DescribeAddedDeletionOfGroup(const std::map<std::string, std::string>& current,
                                          const std::map<std::string, std::string>& next);
 

@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
-#include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
@@ -18,10 +17,9 @@ absl::StatusOr<std::map<std::string, std::string>> ParseListenerDirs(const std::
     const std::pair<std::string, std::string> parts =
         absl::StrSplit(absl::StripAsciiWhitespace(entry), absl::MaxSplits('=', 1));
     if (!parts.second.starts_with('/') || !directories.insert(parts).second) {
-      return MakeError(v1::INVALID_CONFIG,
-                       absl::StrCat("tls.listener.dirs: '", entry,
-                                    "' is not valid. Write NAME=DIRECTORY with an absolute path, "
-                                    "once for each listener"));
+      return MakeError(v1::INVALID_CONFIG, "tls.listener.dirs: '", entry,
+                       "' is not valid. Write NAME=DIRECTORY with an absolute path, "
+                       "once for each listener");
     }
   }
   return directories;
@@ -117,8 +115,7 @@ absl::StatusOr<SecurityConfig> MakeSecurityConfig(const Settings& settings) {
   ASSIGN_OR_RETURN(config.oidc, OidcConfigOf(settings));
   for (const char* key : {"tls.client.ca.file", "tls.listener.dirs", "oidc.issuer"}) {
     if (!config.tls_dir.empty() || !settings.IsGiven(key)) continue;
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat(key, " has no effect without tls.dir; set both"));
+    return MakeError(v1::INVALID_CONFIG, key, " has no effect without tls.dir; set both");
   }
   return config;
 }

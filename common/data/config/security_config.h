@@ -21,9 +21,11 @@ struct OidcConfig {
   // the keys through the URL in `issuer`.
   std::string keys_file;
   std::string user_claim = "sub";
-  // If this is empty, the groups of a token are unknown, and the denials for all groups apply.
+  // The token claim that lists the user's groups. If it is empty, the groups are unknown, so the
+  // deny ACLs of all groups apply to the user.
   std::string groups_claim = {};
-  // These three apply only to fetched keys.
+  // The CA file, the refresh interval and the maximum key age apply only to keys fetched from the
+  // issuer.
   std::string ca_file = {};
   Duration refresh_interval = Duration::Seconds(300);
   Duration max_key_age = Duration::Seconds(24 * 3600);
@@ -50,11 +52,12 @@ struct SecurityConfig {
   bool insecure = false;
   // The directory with ca.crt, tls.crt and tls.key.
   std::string tls_dir;
-  // Further authorities. Their certificates can only identify ordinary users.
+  // Additional certificate authorities. The certificates that they sign can only identify ordinary
+  // users.
   std::string client_ca_file;
   // The directories of listeners that have a certificate of their own, by the listener's name.
   std::map<std::string, std::string> listener_tls_dirs;
-  // The Kafka listeners of a broker that have logins without TLS.
+  // The Kafka listeners of a broker that accept SASL logins without TLS.
   std::set<std::string> sasl_plaintext_listeners;
   std::optional<OidcConfig> oidc;
   std::string audit_file;

@@ -27,11 +27,9 @@ std::string UnitsAdvice(const SettingDefinition& definition) {
 }
 
 absl::Status BadValue(const SettingDefinition& definition, std::string_view text) {
-  return MakeError(
-      v1::INVALID_CONFIG,
-      absl::StrCat(definition.key, " cannot be '",
+  return MakeError(v1::INVALID_CONFIG, definition.key, " cannot be '",
                    absl::CHexEscape(std::string(text.substr(0, kShownLength))), "'; allowed is ",
-                   AllowedValues(definition), UnitsAdvice(definition)));
+                   AllowedValues(definition), UnitsAdvice(definition));
 }
 
 std::optional<int64_t> ParseInteger(std::string_view text) {
@@ -75,8 +73,8 @@ absl::StatusOr<std::string> CheckEndpoints(const SettingDefinition& definition,
                                            std::string_view text) {
   auto endpoints = ParseEndpointList(text);
   if (!endpoints.ok()) {
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat(definition.key, ": ", std::string(endpoints.status().message())));
+    return MakeError(v1::INVALID_CONFIG, definition.key, ": ",
+                     std::string(endpoints.status().message()));
   }
   if (definition.type == SettingType::kEndpoint && endpoints->size() != 1) {
     return BadValue(definition, text);
@@ -117,8 +115,8 @@ absl::StatusOr<std::string> CheckSetting(const SettingDefinition& definition,
                                          std::string_view text) {
   const std::string value(text);
   if (const auto refused = definition.refused.find(value); refused != definition.refused.end()) {
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat(definition.key, " cannot be '", value, "': ", refused->second));
+    return MakeError(v1::INVALID_CONFIG, definition.key, " cannot be '", value,
+                     "': ", refused->second);
   }
   switch (definition.type) {
     case SettingType::kInteger:
@@ -195,10 +193,9 @@ absl::Status SettingsSchema::UnknownKey(std::string_view key, std::string_view v
     if (std::string message = advice(std::string(key), shown); !message.empty())
       return MakeError(v1::INVALID_CONFIG, std::move(message));
   }
-  return MakeError(v1::INVALID_CONFIG,
-                   absl::StrCat("there is no ", scope_, " setting '",
-                                absl::CHexEscape(std::string(key.substr(0, kShownLength))),
-                                "'; the nearest name is '", Nearest(key), "'"));
+  return MakeError(v1::INVALID_CONFIG, "there is no ", scope_, " setting '",
+                   absl::CHexEscape(std::string(key.substr(0, kShownLength))),
+                   "'; the nearest name is '", Nearest(key), "'");
 }
 
 absl::StatusOr<std::string> SettingsSchema::Check(std::string_view key,
@@ -217,11 +214,9 @@ absl::Status Settings::Set(std::string_view key, std::string_view text) {
 absl::Status Settings::CheckRequired() const {
   for (const SettingDefinition& definition : schema_->definitions()) {
     if (!definition.required || IsGiven(definition.key)) continue;
-    return MakeError(
-        v1::INVALID_CONFIG,
-        absl::StrCat(definition.key, " is required but not set (", definition.documentation,
-                     "); allowed is ", AllowedValues(definition),
-                     "; set it in the configuration file or with --set ", definition.key, "=…"));
+    return MakeError(v1::INVALID_CONFIG, definition.key, " is required but not set (",
+                     definition.documentation, "); allowed is ", AllowedValues(definition),
+                     "; set it in the configuration file or with --set ", definition.key, "=…");
   }
   return absl::OkStatus();
 }

@@ -26,7 +26,7 @@ enum class SettingType {
   // The path of a file or directory. In a configuration file, a relative path starts at the
   // directory of that file. On the command line, it starts at the working directory of the process.
   kPath,
-  // Such paths, separated by commas.
+  // Paths as for kPath, separated by commas.
   kPathList,
   // One of the texts in `choices`.
   kChoice,
@@ -36,19 +36,20 @@ enum class SettingType {
 
 // Says what a setting applies to, and where it can be set. Only kFile needs a restart.
 enum class SettingScope {
-  // It can be set only in the file of a node.
+  // The setting can be set only in the file of a node.
   kFile,
   kTopic,
   kGroup,
   // A default or a rule for all topics. It can be set only for the cluster.
   kTopicDefault,
-  // It can be set in the file of a broker, for the cluster, or for one broker.
+  // The setting can be set in the file of a broker, for the cluster, or for one broker.
   kBrokers,
-  // It can be set in the file of a controller, or for the cluster.
+  // The setting can be set in the file of a controller, or for the cluster.
   kControllers,
-  // Like kBrokers and kControllers together.
+  // The setting applies to brokers and controllers. It can be set in the file of any node, for the
+  // cluster, or for one broker.
   kAllNodes,
-  // It can be set only for one broker, and not in a file.
+  // The setting can be set only for one broker, and not in a file.
   kOneBroker,
 };
 
@@ -100,12 +101,13 @@ class SettingsSchema {
   // `scope` names the scope in error messages, for example "topic" or "broker".
   SettingsSchema(std::string scope, std::vector<SettingDefinition> definitions);
 
-  // Returns the message for a key that belongs elsewhere; empty if it does not know the key.
+  // Returns the error message for a key that belongs to another scope; empty for any other key.
   // `value` is safe to print, and is "VALUE" if the user has given none.
   using KeyAdvice = std::function<std::string(const std::string& key, const std::string& value)>;
-  // UnknownKey() uses the first advice that knows the key.
+  // Adds a source of error messages for unknown keys. UnknownKey() uses the first message that is
+  // not empty.
   void AddAdvice(KeyAdvice advice) { advice_.push_back(std::move(advice)); }
-  // Adds advice for the keys of another schema, which must outlive this object.
+  // Makes UnknownKey() show `advice` for the keys of `other`, which must outlive this object.
   void AddRelatedSchema(const SettingsSchema& other, std::string advice);
 
   const std::string& scope() const { return scope_; }
@@ -118,7 +120,7 @@ class SettingsSchema {
   // Returns the error for an unknown key. It has the advice for that key, or suggests the most
   // similar key.
   absl::Status UnknownKey(std::string_view key, std::string_view value = {}) const;
-  // Finds the setting and checks the value like CheckSetting().
+  // Validates `text` as a value of the setting `key`, and returns its canonical form.
   absl::StatusOr<std::string> Check(std::string_view key, std::string_view text) const;
 
  private:

@@ -36,7 +36,7 @@ struct Line {
 };
 
 absl::Status At(const Line& line, const std::string& what) {
-  return MakeError(v1::INVALID_CONFIG, absl::StrCat(line.file_name, ":", line.number, ": ", what));
+  return MakeError(v1::INVALID_CONFIG, line.file_name, ":", line.number, ": ", what);
 }
 
 // Returns the value as text; nullopt for TOML types that no setting uses.
@@ -122,8 +122,8 @@ absl::StatusOr<std::string> ReadFile(const std::string& path) {
   std::ifstream file(path, std::ios::binary);
   std::string text((std::istreambuf_iterator<char>(file)), std::istreambuf_iterator<char>());
   if (file.bad() || !file.is_open()) {
-    return MakeError(v1::INVALID_CONFIG, absl::StrCat("cannot read the configuration file ", path,
-                                                      ": ", std::strerror(errno)));
+    return MakeError(v1::INVALID_CONFIG, "cannot read the configuration file ", path, ": ",
+                     std::strerror(errno));
   }
   return text;
 }
@@ -145,13 +145,11 @@ absl::Status ReadSettingOverrides(const std::vector<std::string>& overrides, Set
   for (const std::string& argument : overrides) {
     const size_t equals = argument.find('=');
     if (equals == std::string::npos) {
-      return MakeError(v1::INVALID_CONFIG,
-                       absl::StrCat("--set ", argument, ": write --set key=value"));
+      return MakeError(v1::INVALID_CONFIG, "--set ", argument, ": write --set key=value");
     }
     const auto status = settings.Set(argument.substr(0, equals), argument.substr(equals + 1));
     if (!status.ok()) {
-      return MakeError(v1::INVALID_CONFIG,
-                       absl::StrCat("--set ", argument, ": ", std::string(status.message())));
+      return MakeError(v1::INVALID_CONFIG, "--set ", argument, ": ", std::string(status.message()));
     }
   }
   return absl::OkStatus();
@@ -165,8 +163,8 @@ absl::Status ReadSettingVariables(const std::vector<std::string>& environment, S
     if (!absl::ConsumePrefix(&name, "CONCLAVE_SET_") || parts.second.empty()) continue;
     const std::string key = absl::StrReplaceAll(absl::AsciiStrToLower(name), {{"_", "."}});
     if (const auto status = settings.Set(key, parts.second); !status.ok()) {
-      return MakeError(v1::INVALID_CONFIG, absl::StrCat("the environment variable ", parts.first,
-                                                        ": ", status.message()));
+      return MakeError(v1::INVALID_CONFIG, "the environment variable ", parts.first, ": ",
+                       status.message());
     }
   }
   return absl::OkStatus();

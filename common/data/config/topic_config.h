@@ -23,7 +23,8 @@ inline constexpr char kDeadLettersEnable[] = "errors.deadletterqueue.group.enabl
 inline constexpr char kFlushPolicy[] = "flush.policy";
 inline constexpr char kRemoteStorageEnable[] = "remote.storage.enable";
 inline constexpr char kRemoteDeleteOnDisable[] = "remote.log.delete.on.disable";
-// Kafka's protocol shows TopicDescription.source_cluster_id as a read-only setting with this key.
+// The key of a read-only topic setting that shows Kafka clients the id of the cluster from which
+// the topic is mirrored (TopicDescription.source_cluster_id).
 inline constexpr char kLinkSourceClusterId[] = "conclave.link.source.cluster.id";
 
 // All settings that a topic can have.
@@ -33,7 +34,7 @@ const SettingsSchema& TopicSettings();
 struct CompactionConfig {
   // A log is compacted when at least this share of its bytes has never been compacted.
   double min_dirty_ratio = 0.5;
-  // Records stay untouched until they have this age.
+  // The minimum age of a record before compaction may remove it.
   Duration min_lag;
   // A log is compacted when a new record has this age, whatever the ratio is. Absent: no limit.
   std::optional<Duration> max_lag;
@@ -45,13 +46,13 @@ struct CompactionConfig {
 struct CompressionConfig {
   // The number of the codec in Kafka's batches; see Compression.
   int8_t codec = 0;
-  // Absent: the default of the codec.
+  // The compression level; absent for the default of the codec.
   std::optional<int> level = std::nullopt;
 };
 
 // The settings of a topic that are in effect, with typed values.
 struct TopicConfig {
-  // Never greater than the number of replicas of the topic.
+  // The effective min.insync.replicas. It never exceeds the topic's replication factor.
   size_t min_insync_replicas = 1;
   int64_t segment_bytes = 0;
   Duration segment_age;
@@ -60,18 +61,20 @@ struct TopicConfig {
   std::optional<Duration> retention_age;
   // The size in bytes above which a log loses its oldest records. Absent: no limit.
   std::optional<int64_t> retention_bytes;
-  // The same two limits for the disks, if older records are in the bucket (KIP-405).
+  // The retention limits for the local disks of a tiered topic (KIP-405).
   std::optional<Duration> local_retention_age;
   std::optional<int64_t> local_retention_bytes;
-  // True if the topic is not tiered any more, and gives up the records that are only in the bucket.
+  // True if the topic is not tiered any more, and the records that exist only in the bucket are to
+  // be deleted.
   bool deletes_remote_records = false;
-  // Absent if the topic is not compacted. If cleanup.policy does not contain `delete`, the two
-  // limits above are absent.
+  // The compaction settings; absent if the topic is not compacted. If cleanup.policy does not
+  // contain `delete`, `retention_age` and `retention_bytes` are absent.
   std::optional<CompactionConfig> compaction;
   // True if the leader replaces the timestamps of producers by its own time (KIP-32).
   bool log_append_time = false;
   int64_t max_message_bytes = 0;
-  // Absent: batches are stored as their producers have compressed them.
+  // How the leader recompresses batches. Absent: batches are stored as their producers have
+  // compressed them.
   std::optional<CompressionConfig> compression;
   // How far a record's timestamp may be ahead of the broker's clock. Absent: no limit.
   std::optional<Duration> timestamp_after_max;
@@ -101,7 +104,7 @@ TopicConfig ResolveTopicConfig(const std::map<std::string, std::string>& given, 
 size_t EffectiveMinInsyncReplicas(const std::map<std::string, std::string>& given, size_t replicas);
 bool IsUncleanElectionEnabled(const std::map<std::string, std::string>& given);
 bool IsProtectedFromDeletion(const std::map<std::string, std::string>& given);
-// Returns true with `flush.policy=replicated`.
+// Returns true if replicas acknowledge records before syncing them (`flush.policy=replicated`).
 bool IsUnsyncedAcknowledged(const std::map<std::string, std::string>& given);
 bool AcceptsDeadLetters(const std::map<std::string, std::string>& given);
 bool IsCompacted(const std::map<std::string, std::string>& given);
@@ -114,8 +117,9 @@ struct EffectiveSetting {
   const SettingDefinition* definition;
   std::string value;
   SettingOrigin origin;
-  // The value that applies if the topic has none, and whether the cluster has set it.
+  // The value that applies if the topic does not override the setting.
   std::string default_value;
+  // True if `default_value` comes from a cluster setting.
   bool has_cluster_default = false;
 };
 

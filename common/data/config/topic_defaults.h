@@ -18,14 +18,15 @@ inline constexpr char kDefaultReplicasKey[] = "default.replication.factor";
 
 std::vector<SettingDefinition> TopicDefaultSettings();
 
-// Translate between the key of a topic setting and the key of its default. The result is empty if
-// there is no such key.
+// These functions convert between a topic key (retention.ms) and the key of its cluster default
+// (log.retention.ms). The result is empty if there is no such key.
 std::string TopicKeyOf(std::string_view default_key);
 std::string DefaultKeyOf(std::string_view topic_key);
 
-// Returns the defaults among the settings of the cluster, by the keys of the topic settings.
+// Extracts the topic defaults from the cluster's settings. The result uses the topic keys, such as
+// retention.ms.
 SettingMap TopicDefaultsOf(const SettingMap& cluster);
-// Returns `own`, together with the `defaults` for the keys that it lacks.
+// Returns the topic's `own` settings, with each missing key filled in from `defaults`.
 SettingMap WithDefaults(SettingMap own, const SettingMap& defaults);
 
 // Return default.replication.factor and num.partitions; nullopt if the cluster has no value.

@@ -18,7 +18,8 @@ inline constexpr char kSizeUnits[] = "B, KiB, MiB, GiB, TiB, kB, MB, GB or TB";
 std::optional<int64_t> ParseDuration(std::string_view text, int64_t unit_ms = 1);
 
 // Parses a whole number with a unit, such as "1GiB", and returns bytes. KiB is 1024 bytes and kB is
-// 1000 bytes. Returns nullopt for "1G", which could mean both, and in the cases above.
+// 1000 bytes. Returns nullopt for "1G", which could mean both, for a text without a unit, and on
+// overflow.
 std::optional<int64_t> ParseSize(std::string_view text);
 
 // Return the value in the greatest unit in which it is a whole number, such as "7d" or "1GiB".

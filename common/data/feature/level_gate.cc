@@ -16,16 +16,15 @@ using google::protobuf::FieldDescriptor;
 using google::protobuf::Message;
 
 absl::Status Unknown(const std::string& what) {
-  return MakeError(v1::UNSUPPORTED_VERSION,
-                   absl::StrCat("Conclave ", ThisRelease().version, " does not know ", what,
-                                ". A newer version has written it; upgrade this node"));
+  return MakeError(v1::UNSUPPORTED_VERSION, "Conclave ", ThisRelease().version, " does not know ",
+                   what, ". A newer version has written it; upgrade this node");
 }
 
 absl::Status CheckMark(absl::string_view name, FeatureLevel mark, FeatureLevel level) {
   if (mark <= level) return absl::OkStatus();
-  return MakeError(v1::UNSUPPORTED_VERSION,
-                   absl::StrCat(name, " needs feature level ", mark, ", but the cluster has level ",
-                                level, ". Upgrade all nodes, and run 'conclave cluster upgrade'"));
+  return MakeError(v1::UNSUPPORTED_VERSION, name, " needs feature level ", mark,
+                   ", but the cluster has level ", level,
+                   ". Upgrade all nodes, and run 'conclave cluster upgrade'");
 }
 
 absl::Status CheckEnum(const FieldDescriptor& field, int number, FeatureLevel level) {

@@ -7,8 +7,9 @@
 
 namespace conclave {
 
-// Protobuf skips unknown fields in silence, so an older node would misread newer data, or erase it
-// from its snapshot. Therefore all stored messages that can grow pass this gate.
+// Protobuf skips unknown fields silently, so an older node would misread newer data, or erase it
+// from its snapshot. Therefore this function checks every stored message type that can gain new
+// fields.
 //
 // Returns UNSUPPORTED_VERSION if `message` has a field or an enum value that is marked with a
 // higher level than `level` (proto/conclave/v1/level.proto), or that this program does not know.

@@ -25,14 +25,12 @@ absl::Status Release::CheckSupports(FeatureLevel level, const std::string& subje
   const std::string what =
       absl::StrCat(subject, " has feature level ", level, ", but Conclave ", version);
   if (level > highest_level) {
-    return MakeError(v1::UNSUPPORTED_VERSION,
-                     absl::StrCat(what, " supports only levels up to ", highest_level,
-                                  ". Install the newer version; a cluster cannot go back after "
-                                  "'conclave cluster upgrade'"));
+    return MakeError(v1::UNSUPPORTED_VERSION, what, " supports only levels up to ", highest_level,
+                     ". Install the newer version; a cluster cannot go back after "
+                     "'conclave cluster upgrade'");
   }
-  return MakeError(v1::UNSUPPORTED_VERSION,
-                   absl::StrCat(what, " needs at least level ", lowest_level,
-                                ". First run 'conclave cluster upgrade' with an older version"));
+  return MakeError(v1::UNSUPPORTED_VERSION, what, " needs at least level ", lowest_level,
+                   ". First run 'conclave cluster upgrade' with an older version");
 }
 
 }  // namespace conclave

@@ -16,16 +16,17 @@ using FeatureLevel = int32_t;
 inline constexpr FeatureLevel kFirstLevel = 1;
 // This level adds transactions.
 inline constexpr FeatureLevel kTransactionLevel = 2;
-// This level adds the balancer, decommissions, limits of moves, and moves between directories.
+// This level adds the balancer, decommissions, throttles for replica moves, and moves between
+// directories.
 inline constexpr FeatureLevel kBalanceLevel = 3;
 // This level adds the settings of the cluster, of single brokers and of groups.
 inline constexpr FeatureLevel kSettingsLevel = 4;
 // From this level on, the cluster keeps a deleted topic for some time, so that it can be undeleted.
 inline constexpr FeatureLevel kUndeleteLevel = 4;
-// From this level on, the leaderships of a broker end when no node has heard from it for the
-// silence limit (docs/decisions/0076-dead-machines.md).
+// From this feature level on, a broker loses its leaderships before its session times out if no
+// node hears from it (docs/decisions/0076-dead-machines.md).
 inline constexpr FeatureLevel kContactLeaseLevel = 4;
-// This level adds the objects that hold the records of partitions in a bucket.
+// This feature level adds tiered storage: partitions can keep records in a bucket.
 inline constexpr FeatureLevel kTierLevel = 4;
 // This level adds links, which copy topics from another cluster.
 inline constexpr FeatureLevel kLinkLevel = 4;
@@ -35,13 +36,13 @@ inline constexpr FeatureLevel kRoleLevel = 4;
 inline constexpr FeatureLevel kShareLevel = 5;
 // This level stores which user owns a group or a transactional id.
 inline constexpr FeatureLevel kOwnerLevel = 6;
-// From this level on, a running move follows changes of Kafka's throttle settings.
+// From this level on, a running reassignment follows changes of Kafka's throttle settings.
 inline constexpr FeatureLevel kLiveThrottleLevel = 6;
 // This level stores the leader epoch in which a topic was undeleted.
 inline constexpr FeatureLevel kUndeleteEpochLevel = 6;
 // This level adds the setting group.consumer.heartbeat.interval.ms.
 inline constexpr FeatureLevel kConsumerHeartbeatLevel = 6;
-// Only programs that are built for tests support this level. It includes all real ones.
+// Only programs that are built for tests support this level. It includes all production levels.
 inline constexpr FeatureLevel kTestLevel = 1000;
 
 // The version of a program, and the feature levels that it supports.
@@ -50,12 +51,12 @@ struct Release {
   FeatureLevel lowest_level = kFirstLevel;
   FeatureLevel highest_level = kFirstLevel;
 
-  // Levels that are not set become kFirstLevel.
+  // Converts the Protobuf form. Levels that are not set become kFirstLevel.
   static Release FromProto(const v1::Release& proto);
   v1::Release ToProto() const;
 
   // Returns UNSUPPORTED_VERSION unless this release supports `level`. The error begins with
-  // `subject`, which names what has that level.
+  // `subject`, such as "the cluster".
   absl::Status CheckSupports(FeatureLevel level, const std::string& subject) const;
 
   friend bool operator==(const Release&, const Release&) = default;

@@ -30,12 +30,10 @@ std::string Body(const Identity& identity) {
 }
 
 absl::Status Damaged(const std::string& path, const std::string& how) {
-  return MakeError(
-      v1::STORAGE_ERROR,
-      absl::StrCat(path, " is damaged: ", how,
+  return MakeError(v1::STORAGE_ERROR, path, " is damaged: ", how,
                    ". Without this file it is unknown which node the data belongs to. Nothing was "
                    "changed. Restore the file from a backup. If you do not need the data, move the "
-                   "directory away and format an empty one"));
+                   "directory away and format an empty one");
 }
 
 std::map<std::string, std::string> ParseLines(std::string_view text) {
@@ -66,9 +64,8 @@ absl::StatusOr<Identity> Parse(const std::string& path, const std::string& text)
   }
   std::map<std::string, std::string> values = ParseLines(body);
   if (values["version"] != kVersion) {
-    return MakeError(v1::UNSUPPORTED_VERSION,
-                     absl::StrCat(path, " has version ", values["version"],
-                                  ", but this program supports only version ", kVersion));
+    return MakeError(v1::UNSUPPORTED_VERSION, path, " has version ", values["version"],
+                     ", but this program supports only version ", kVersion);
   }
   Identity identity;
   const auto role = ParseRole(values["role"]);
@@ -104,19 +101,16 @@ absl::Status Missing(FileSystem& fs, const std::string& directory, NodeRole role
     }
   }
   if (first.empty()) {
-    return MakeError(
-        v1::INVALID_CONFIG,
-        absl::StrCat(directory, " is not formatted (it has no ", kIdentityFileName,
+    return MakeError(v1::INVALID_CONFIG, directory, " is not formatted (it has no ",
+                     kIdentityFileName,
                      "). If its disk is not mounted, mount it. Format only a new disk: ",
-                     FormatCommand(directory, role, node_id)));
+                     FormatCommand(directory, role, node_id));
   }
-  return MakeError(
-      v1::STORAGE_ERROR,
-      absl::StrCat(JoinPath(directory, kIdentityFileName),
+  return MakeError(v1::STORAGE_ERROR, JoinPath(directory, kIdentityFileName),
                    " is missing, but the directory has data (", first,
                    "), so it is unknown which node the data belongs to. Nothing was changed. "
                    "Restore the file from a backup. If you do not need the data, move the "
-                   "directory away and format an empty one"));
+                   "directory away and format an empty one");
 }
 
 }  // namespace
@@ -137,21 +131,20 @@ absl::StatusOr<Identity> OpenIdentity(FileSystem& fs, const std::string& directo
                                       int32_t node_id) {
   ASSIGN_OR_RETURN(const auto exists, fs.Exists(directory));
   if (!exists) {
-    return MakeError(v1::INVALID_CONFIG, absl::StrCat("data directory ", directory,
-                                                      " does not exist. If its disk is "
-                                                      "not mounted, mount it; for a new node: ",
-                                                      FormatCommand(directory, role, node_id)));
+    return MakeError(v1::INVALID_CONFIG, "data directory ", directory,
+                     " does not exist. If its disk is "
+                     "not mounted, mount it; for a new node: ",
+                     FormatCommand(directory, role, node_id));
   }
   auto identity = ReadIdentity(fs, directory);
   if (absl::IsNotFound(identity.status())) return Missing(fs, directory, role, node_id);
   if (!identity.ok()) return identity.status();
   if (identity->role != role || identity->node_id != node_id) {
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat(directory, " belongs to ", RoleName(identity->role), " ",
-                                  identity->node_id, ", but this is ", RoleName(role), " ", node_id,
-                                  " (", JoinPath(directory, kIdentityFileName),
-                                  "). Nothing was changed. Start the node to which the directory "
-                                  "belongs, or set another data.dir for this node"));
+    return MakeError(v1::INVALID_CONFIG, directory, " belongs to ", RoleName(identity->role), " ",
+                     identity->node_id, ", but this is ", RoleName(role), " ", node_id, " (",
+                     JoinPath(directory, kIdentityFileName),
+                     "). Nothing was changed. Start the node to which the directory "
+                     "belongs, or set another data.dir for this node");
   }
   return identity;
 }

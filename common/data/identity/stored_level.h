@@ -20,17 +20,18 @@ inline constexpr char kLevelFileName[] = "feature.level";
 // file is damaged. Call this before anything in the directory is changed.
 absl::StatusOr<FeatureLevel> ReadStoredLevel(FileSystem& fs, const std::string& directory,
                                              const Release& release);
-// Replaces that file atomically and durably.
+// Replaces the file `feature.level` atomically and durably.
 absl::Status WriteStoredLevel(FileSystem& fs, const std::string& directory, FeatureLevel level);
 
-// The feature level that a data directory requires of programs. A node stores it before the
-// directory gets any data of that level.
+// The feature level that a program must support to open a data directory. A node stores it before
+// the directory gets any data of that level.
 //
 // Not thread-safe; use it on `executor`. All references must outlive it. Destroy it after the
 // executors have stopped.
 class StoredLevel {
  public:
-  // Writes on `worker`. `on_change` is called on `executor` after each attempt.
+  // `worker` writes the feature level file. `on_change` is called on `executor` after each attempt
+  // to write it.
   StoredLevel(FileSystem& fs, std::string directory, Executor& executor, Executor& worker,
               std::function<void()> on_change)
       : fs_(fs),
@@ -39,14 +40,15 @@ class StoredLevel {
         worker_(worker),
         on_change_(std::move(on_change)) {}
 
-  // Blocks. Returns the errors of ReadStoredLevel().
+  // Reads the feature level from disk, and blocks meanwhile. Returns the errors of
+  // ReadStoredLevel().
   absl::Status Load(const Release& release);
   // Starts to store `level`, unless it is stored already. Tries again every second until it works.
   void Raise(FeatureLevel level);
 
-  // The level that is durable.
+  // The feature level that is durably stored on disk.
   FeatureLevel level() const { return stored_; }
-  // The result of the last attempt.
+  // The result of the last attempt to write the level.
   const absl::Status& failure() const { return failure_; }
 
  private:

@@ -15,7 +15,7 @@ struct Api {
   const char* name;
   int16_t min_version;
   int16_t max_version;
-  // kNeverFlexible if the API has no flexible version.
+  // The first version with the flexible encoding (KIP-482); kNeverFlexible if there is none.
   int16_t first_flexible_version;
 
   constexpr bool HasVersion(int16_t version) const {
@@ -26,7 +26,8 @@ struct Api {
 // Returns the APIs in common/data/kafka/definitions, in the order of their keys.
 std::span<const Api> Apis();
 
-// Returns null if the key has no definition. ApiName() has names for such keys, too.
+// Returns the Kafka API with this key; nullptr if the codec has no definition for it. ApiName()
+// works even for keys without a definition.
 const Api* FindApi(int16_t key);
 
 }  // namespace conclave::kafka

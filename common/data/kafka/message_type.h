@@ -5,7 +5,7 @@
 
 namespace conclave::kafka {
 
-// The first flexible version of a message that has no flexible versions.
+// The value of `first_flexible_version` for a message that never uses the flexible encoding.
 inline constexpr int16_t kNeverFlexible = INT16_MAX;
 
 // The name and the versions of a message. Each generated message has this as its member `kType`.

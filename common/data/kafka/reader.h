@@ -40,7 +40,8 @@ class Reader {
   void set_flexible(bool flexible) { flexible_ = flexible; }
 
   size_t remaining() const { return remaining_; }
-  // The weight of what has been read, without records; see common/base/budget/request_weight.h.
+  // The estimated memory, in bytes, to process the fields read so far, excluding records; see
+  // common/base/budget/request_weight.h.
   size_t weight() const { return weight_; }
   bool ok() const { return error_.empty(); }
   const std::string& error() const { return error_; }
@@ -56,7 +57,8 @@ class Reader {
   void Fixed(const char* field, TopicId& value);
   void Fixed(const char* field, DirectoryId& value);
 
-  // Null is an error unless `allow_null` is true. The reader does not check that strings are UTF-8.
+  // These methods read a string or a byte array. Null is an error unless `allow_null` is true. The
+  // reader does not check that strings are UTF-8.
   void String(const char* field, std::string& value);
   void NullableString(const char* field, bool allow_null, std::optional<std::string>& value);
   void Bytes(const char* field, std::string& value);
@@ -73,7 +75,8 @@ class Reader {
     return array;
   }
 
-  // Works like Array(), but returns false if the array is null.
+  // Reads the length of a nullable array, and fills `array` with that many default elements.
+  // Returns false if the array is null.
   template <typename T>
   bool NullableArray(const char* field, bool allow_null, std::optional<std::vector<T>>& array) {
     const std::optional<size_t> length = ArrayLength(field, allow_null, sizeof(T));
@@ -82,7 +85,7 @@ class Reader {
     return length.has_value();
   }
 
-  // Reads the byte before a nullable struct.
+  // Reads the marker byte of a nullable struct. Returns false if the struct is null.
   bool StructIsPresent(const char* field);
 
   // These read the tagged fields at the end of a struct; only flexible versions have any. After
@@ -94,7 +97,8 @@ class Reader {
 
  private:
   void Fail(const char* field, std::string_view problem);
-  // These two return false after an error.
+  // Require() checks that `size` input bytes remain. Charge() takes `memory` bytes from the memory
+  // budget. Both return false on failure.
   bool Require(const char* field, size_t size);
   bool Charge(const char* field, size_t memory);
 
@@ -107,14 +111,15 @@ class Reader {
   Id ReadId(const char* field);
   uint32_t Varint(const char* field);
 
-  // Reads a length that is a `T` in versions that are not flexible. Returns nullopt for null. The
-  // result is at most remaining().
+  // Reads a length prefix: a varint in flexible versions, otherwise an integer of type `T`. Returns
+  // nullopt for null. The result is at most remaining().
   template <typename T>
   std::optional<size_t> Length(const char* field, bool allow_null);
   std::optional<size_t> StringLength(const char* field, bool allow_null);
   std::optional<size_t> ArrayLength(const char* field, bool allow_null, size_t element_size);
   std::string Text(const char* field, size_t size);
-  // Works like Text(), for a string that the results of later arrays may repeat.
+  // Reads a string, such as a topic name, and remembers its size for the memory estimate in
+  // weight(). The response may repeat the string for each element of a later array.
   std::string Name(const char* field, size_t size);
 
   Buffer bytes_;
@@ -125,8 +130,9 @@ class Reader {
   size_t memory_budget_;
   size_t memory_used_ = 0;
   size_t weight_ = 0;
-  // The size of the last string, and of the longest one before the first array.
+  // The size of the last string that was read.
   size_t last_name_bytes_ = 0;
+  // The size of the longest string before the first array.
   size_t outer_name_bytes_ = 0;
   bool has_read_array_ = false;
   bool flexible_ = false;

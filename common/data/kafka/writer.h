@@ -39,8 +39,9 @@ class Writer {
   void Fixed(const TopicId& value);
   void Fixed(const DirectoryId& value);
 
-  // A string is cut after 32,767 bytes, the limit of the protocol. An absent value is written as
-  // null if `allow_null` is true, and as empty otherwise.
+  // These methods write a string or a byte array. A string is truncated after 32,767 bytes, the
+  // limit of the protocol. An absent value is written as null if `allow_null` is true, and as empty
+  // otherwise.
   void String(std::string_view value);
   void NullableString(bool allow_null, const std::optional<std::string>& value);
   void Bytes(std::string_view value);
@@ -51,7 +52,7 @@ class Writer {
   void ArrayLength(size_t length);
   void AbsentArray(bool allow_null);
 
-  // Writes the byte before a nullable struct.
+  // Writes the marker byte that says whether a nullable struct is null.
   void StructIsPresent(bool present);
 
   // Begins the tagged fields at the end of a struct; writes nothing unless the version is flexible.
@@ -63,7 +64,7 @@ class Writer {
   Buffer Finish() &&;
 
  private:
-  // A slice of records that belongs before the byte at `position` of `copied_`.
+  // Record bytes that are sent without copying. Finish() inserts them at `position` of `copied_`.
   struct SharedSlice {
     size_t position;
     Slice slice;
@@ -72,7 +73,8 @@ class Writer {
   template <typename T>
   void BigEndian(T value);
   void Varint(uint32_t value);
-  // Writes a length that is a `T` in versions that are not flexible. -1 is null.
+  // Writes a length prefix: a varint in flexible versions, otherwise an integer of type `T`. -1
+  // means null.
   template <typename T>
   void Length(int64_t length);
   void Append(const Buffer& bytes);

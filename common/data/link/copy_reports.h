@@ -18,14 +18,16 @@ namespace conclave {
 // A link counts as failing when its brokers have retried for this many milliseconds.
 inline constexpr int64_t kLinkFailingMs = 15'000;
 
-// Returns the number of offsets that the copy lacks; 0 if the end of the source is not known.
+// Returns the number of offsets by which the mirror is behind its source partition; 0 if the end of
+// the source is not known.
 inline int64_t LagOf(const v1::CopyReport& report) {
   return std::max<int64_t>(
       report.source_end() - std::max(report.copied_end(), report.source_start()), 0);
 }
 
-// Describes the offsets from `needed` on that precede the copy; empty if there are none. A topic
-// that a link has taken over may have deleted more records than its source.
+// Returns a message for operators if the mirror begins after offset `needed`; otherwise an empty
+// text. This can happen if the local topic existed before the link, and had deleted more records
+// than the source.
 inline std::string DescribeMissingStart(const std::string& topic,
                                         const v1::LinkedPartitionRecord& copy, int64_t needed) {
   if (needed < 0 || needed >= copy.begin_offset()) return "";

@@ -60,9 +60,8 @@ absl::StatusOr<FollowedSettings> FollowSettings(ConfigMap source) {
   }
   for (const std::string_view key : kRetentionKeys) {
     if (followed.values.contains(std::string(key))) continue;
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat("the source reports no value for ", std::string(key),
-                                  " that Conclave accepts; set one at the source"));
+    return MakeError(v1::INVALID_CONFIG, "the source reports no value for ", std::string(key),
+                     " that Conclave accepts; set one at the source");
   }
   return followed;
 }

@@ -10,22 +10,22 @@
 namespace conclave {
 
 // Returns true if a linked topic takes this setting from its source. The settings for replication,
-// syncs and the bucket belong to each cluster.
+// syncs and the bucket are never taken from the source.
 bool IsFollowedSetting(const std::string& key);
 
 struct FollowedSettings {
-  // The settings that the copy must have, with values in their canonical form.
+  // The settings that the mirror topic must have, with values in their canonical form.
   ConfigMap values;
-  // The followed settings whose values Conclave does not accept.
+  // The settings of the source topic whose values Conclave does not accept.
   ConfigMap refused;
 };
 
 // Translates the settings that are in effect for a topic of the source. Returns INVALID_CONFIG if
-// the copy would not know which records to keep.
+// the mirror topic cannot follow the source's retention or cleanup settings.
 absl::StatusOr<FollowedSettings> FollowSettings(ConfigMap source);
 
-// Returns those of the `wanted` settings that a topic must get. `own` are the topic's own settings,
-// and `in_effect` also has the defaults of the cluster.
+// Returns the `wanted` settings that must still be set on a mirror topic. `own` are the topic's own
+// settings, and `in_effect` also has the defaults of the cluster.
 ConfigMap MissingSettings(const ConfigMap& wanted, const ConfigMap& own,
                           const ConfigMap& in_effect);
 

@@ -1,6 +1,5 @@
 #include "common/data/link/link_checks.h"
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/config/endpoint.h"
@@ -28,10 +27,9 @@ absl::Status CheckBootstrap(const v1::LinkRecord& link) {
 absl::Status CheckNewLink(const MetadataImage& image, const v1::LinkRecord& link) {
   constexpr size_t kMaxLinks = 20;
   if (image.feature_level() < kLinkLevel) {
-    return MakeError(v1::UNSUPPORTED_VERSION,
-                     absl::StrCat("a link needs feature level ", kLinkLevel,
-                                  ", but the cluster has level ", image.feature_level(),
-                                  ". Upgrade all nodes, and run 'conclave cluster upgrade'"));
+    return MakeError(v1::UNSUPPORTED_VERSION, "a link needs feature level ", kLinkLevel,
+                     ", but the cluster has level ", image.feature_level(),
+                     ". Upgrade all nodes, and run 'conclave cluster upgrade'");
   }
   if (!CheckTopicName(link.name()).ok()) {
     return MakeError(v1::INVALID_REQUEST,
@@ -39,14 +37,12 @@ absl::Status CheckNewLink(const MetadataImage& image, const v1::LinkRecord& link
   }
   if (image.links().Find(link.name()) != nullptr) {
     return MakeError(
-        v1::DUPLICATE_RESOURCE,
-        absl::StrCat(
-            "link \"", link.name(),
-            "\" exists already; change it with 'conclave link alter', or choose another name"));
+        v1::DUPLICATE_RESOURCE, "link \"", link.name(),
+        "\" exists already; change it with 'conclave link alter', or choose another name");
   }
   if (image.links().All().size() >= kMaxLinks) {
-    return MakeError(v1::POLICY_VIOLATION, absl::StrCat("a cluster can have at most ", kMaxLinks,
-                                                        " links; delete one first"));
+    return MakeError(v1::POLICY_VIOLATION, "a cluster can have at most ", kMaxLinks,
+                     " links; delete one first");
   }
   if (link.source_cluster_id() == image.cluster_id().ToString()) {
     return MakeError(v1::INVALID_CONFIG,
@@ -67,10 +63,8 @@ absl::StatusOr<std::vector<TopicId>> FindLinkedTopics(const MetadataImage& image
     const v1::LinkedTopicRecord* linked =
         topic == nullptr ? nullptr : image.links().FindTopic(topic->id);
     if (linked == nullptr || linked->link_id() != link.id()) {
-      return MakeError(
-          v1::RESOURCE_NOT_FOUND,
-          absl::StrCat("link \"", link.name(), "\" has no topic \"", name,
-                       "\"; 'conclave link status ", link.name(), "' lists its topics"));
+      return MakeError(v1::RESOURCE_NOT_FOUND, "link \"", link.name(), "\" has no topic \"", name,
+                       "\"; 'conclave link status ", link.name(), "' lists its topics");
     }
     topics.push_back(topic->id);
   }

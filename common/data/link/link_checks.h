@@ -14,8 +14,8 @@
 
 namespace conclave {
 
-// Checks for the requests of operators. A broker runs them before it connects to a source, and the
-// controller runs them again.
+// Checks for operators' requests about cluster links. A broker runs them before it connects to a
+// source, and the controller runs them again.
 
 absl::Status CheckLinkSettings(const v1::LinkSettings& settings);
 // Checks the addresses in `link`.

@@ -7,7 +7,7 @@ namespace conclave {
 LinkedTopics LinkedTopicsOf(const MetadataImage& image, uint64_t link) {
   LinkedTopics topics;
   for (const TopicId id : image.links().TopicsOf(link)) {
-    const Topic& topic = *image.FindTopic(id);
+    const Topic& topic = *image.FindTopicIncludingDeleted(id);
     topics[topic.name] = {id, static_cast<int32_t>(topic.partitions.size()),
                           *image.links().FindTopic(id)};
   }

@@ -23,7 +23,7 @@ using LinkedTopics = std::map<std::string, LinkedTopic>;
 
 // Returns the topics that a link copies or has promoted, by their names.
 LinkedTopics LinkedTopicsOf(const MetadataImage& image, uint64_t link);
-// Returns only those that are not promoted.
+// Returns the topics that a link still copies, without the promoted topics.
 LinkedTopics CopiedTopicsOf(const MetadataImage& image, uint64_t link);
 
 }  // namespace conclave

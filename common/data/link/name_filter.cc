@@ -2,7 +2,6 @@
 
 #include <re2/re2.h>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/bytes/utf8.h"
 #include "common/base/error/error.h"
 #include "common/data/metadata/topic_name.h"
@@ -29,10 +28,9 @@ absl::Status NameFilter::Check() const {
     if (each->pattern().size() > kMaxPatternBytes)
       return MakeError(v1::INVALID_REGULAR_EXPRESSION, "a pattern may have at most 32 KiB");
     if (each->ok()) continue;
-    return MakeError(v1::INVALID_REGULAR_EXPRESSION,
-                     absl::StrCat("the pattern '", each->pattern(),
-                                  "' is not a regular expression: ", ToValidUtf8(each->error()),
-                                  ". An example is 'orders|billing-.*'"));
+    return MakeError(v1::INVALID_REGULAR_EXPRESSION, "the pattern '", each->pattern(),
+                     "' is not a regular expression: ", ToValidUtf8(each->error()),
+                     ". An example is 'orders|billing-.*'");
   }
   return absl::OkStatus();
 }

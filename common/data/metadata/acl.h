@@ -19,7 +19,7 @@ inline constexpr std::string_view kUserPrefix = "User:";
 inline constexpr std::string_view kRolePrefix = "Role:";
 inline constexpr std::string_view kTokenGroupPrefix = "Group:";
 
-// Return names such as "describe-configs" and "topic".
+// These functions return display names, such as "describe-configs" and "topic".
 std::string OperationName(v1::AclOperation operation);
 std::string ResourceTypeName(v1::ResourceType type);
 // Returns a text such as `topic "orders"` or `the cluster`.
@@ -27,11 +27,11 @@ std::string DescribeResource(v1::ResourceType type, std::string_view name);
 // Returns a text such as `allow User:alice: read on topic "orders"`.
 std::string ToText(const v1::Acl& acl);
 
-// Returns INVALID_REQUEST, with the correct form, if the ACL could never match a request.
+// Returns INVALID_REQUEST if the ACL could never match a request. The error shows the valid form.
 absl::Status CheckAcl(const v1::Acl& acl);
 // Returns INVALID_REQUEST unless the name has 1 to 255 bytes of printable UTF-8.
 absl::Status CheckUserName(std::string_view name);
-// Returns INVALID_REQUEST unless a role or a group of a token can have this name.
+// Returns INVALID_REQUEST unless `name` is valid for a role, or for a group in an OIDC token.
 absl::Status CheckRoleName(std::string_view name);
 // Returns the name in a principal "User:NAME"; empty for a role or a group.
 std::string_view UserNameIn(std::string_view principal);

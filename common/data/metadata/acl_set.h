@@ -24,18 +24,20 @@ class AclSet {
  public:
   struct Request {
     std::string_view principal;
-    // A canonical IP address; see CanonicalIpAddress().
+    // The client's IP address in canonical form; see CanonicalIpAddress().
     std::string_view host;
     v1::AclOperation operation;
     v1::ResourceType type;
     std::string_view name;
-    // The second principal of a login with a certificate, such as "User:CN=app,O=shop".
+    // The subject of the client's certificate, as an additional principal, such as
+    // "User:CN=app,O=shop".
     std::string_view subject = {};
     // The principals of the user's roles and groups; see MembershipsOf().
     std::span<const std::string> memberships = {};
   };
 
-  // Return false if nothing has changed. The ACL must have passed CheckAcl().
+  // These methods add or remove an ACL, and return false if nothing has changed. The ACL must have
+  // passed CheckAcl().
   bool Add(const v1::Acl& acl);
   bool Remove(const v1::Acl& acl);
   bool Contains(const v1::Acl& acl) const;
@@ -47,7 +49,8 @@ class AclSet {
   bool Allows(const Request& request) const;
   // Returns the ACL that decides the request; nullopt if none applies.
   std::optional<v1::Acl> Decide(const Request& request) const;
-  // Returns true if the request would be allowed with some name. Its own name is ignored.
+  // Returns true if the request would be allowed for at least one resource name. `request.name` is
+  // ignored.
   bool AllowsSome(const Request& request) const;
 
   friend bool operator==(const AclSet&, const AclSet&) = default;
@@ -81,10 +84,11 @@ class AclSet {
   static v1::Acl ToAcl(const Found& found);
   static bool Applies(const Entry& entry, const Request& request);
   const Patterns* FindPatterns(std::string_view principal, v1::ResourceType type) const;
-  // If `literal_name` is false, only the ACLs for "*" and for prefixes are considered.
+  // Finds the matching ACL for the request. If `literal_name` is false, only the ACLs for "*" and
+  // for prefixes are considered.
   Found Find(const Request& request, bool literal_name) const;
-  // The permission to create on the cluster applies to each topic that has no ACL of its own for
-  // that operation.
+  // Returns the ACL that decides the request. If no topic ACL matches a request to create a topic,
+  // the Create ACLs of the cluster decide.
   Found FindDeciding(const Request& request) const;
 
   std::map<std::string, std::map<v1::ResourceType, Patterns>, std::less<>> by_principal_;

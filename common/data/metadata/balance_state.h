@@ -11,10 +11,10 @@
 
 namespace conclave {
 
-// See v1::Decommission.
+// A broker or a data directory whose replicas are all being moved away; see v1::Decommission.
 struct Decommission {
   BrokerId broker;
-  // The empty id means the whole broker.
+  // The directory to decommission; the empty id if the whole broker is decommissioned.
   DirectoryId directory = {};
   int replicas = 0;
   uint64_t bytes = 0;
@@ -22,7 +22,7 @@ struct Decommission {
   friend bool operator==(const Decommission&, const Decommission&) = default;
 };
 
-// What operators have told the balancer; see v1::BalanceRecord.
+// The operators' instructions to the replica balancer; see v1::BalanceRecord.
 struct BalanceState {
   static constexpr uint64_t kDefaultBytesPerSecond = uint64_t{100} << 20;
   static constexpr size_t kMaxRemovedDirectories = 1000;

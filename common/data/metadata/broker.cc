@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/config/listener.h"
@@ -11,8 +10,8 @@ namespace conclave {
 namespace {
 
 absl::Status InvalidRegistration(const v1::RegisterBrokerRecord& record, std::string why) {
-  return MakeError(v1::CORRUPT_MESSAGE, absl::StrCat("registration of broker ", record.broker_id(),
-                                                     ": ", std::move(why)));
+  return MakeError(v1::CORRUPT_MESSAGE, "registration of broker ", record.broker_id(), ": ",
+                   std::move(why));
 }
 
 absl::Status ReadDirectories(const v1::RegisterBrokerRecord& record, Broker& broker) {

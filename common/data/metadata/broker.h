@@ -32,11 +32,12 @@ inline constexpr int kMaxShards = 256;
 struct Broker {
   BrokerId id;
   IncarnationId incarnation;
-  // The log index of the batch that contains the registration.
+  // The broker epoch: the index of the broker's registration in the metadata log.
   BrokerEpoch epoch;
   // The address (host:port) for clients and other brokers.
   std::string endpoint;
-  // At least one, without duplicates. The shards are numbered in this order.
+  // The broker's data directories: at least one, without duplicates. The broker numbers its shards
+  // in the order of this list.
   std::vector<BrokerDirectory> directories;
   // The rack of the broker; empty if it is not set.
   std::string rack;

@@ -33,7 +33,8 @@ struct MetadataContents {
   ClusterId cluster_id;
   HistoryMark history;
   std::vector<HistoryMark> recovered_from;
-  // The last state of each earlier term, the oldest first, also from before recoveries.
+  // The last position in each earlier Raft term, the oldest first. This includes terms before a
+  // quorum recovery.
   std::vector<HistoryMark> earlier_terms;
   ProducerId next_producer_id;
   std::map<BrokerId, Broker> brokers;
@@ -48,15 +49,18 @@ struct MetadataContents {
   FeatureLevel feature_level = kFirstLevel;
   FeatureLevel required_level = kFirstLevel;
 
-  // Returns true if these contents have every change that has led to the state `seen`. A state
-  // without a quorum id is a part of every history.
+  // Returns true if this metadata equals the state `seen` or is a later state of the same history.
+  // Also returns true if `seen` has no quorum id.
   bool Continues(const HistoryMark& seen) const;
-  // Completes `history` after its position has advanced from `before`, by a change at this time.
+  // Updates the timestamps in `history`, and `earlier_terms`, after a change at `unix_ms`. `before`
+  // is the value of `history` before the change.
   void RecordChange(const HistoryMark& before, int64_t unix_ms);
 
-  // Converts everything except the position. Equal contents give equal messages.
+  // Converts the metadata to Protobuf, without its position in the log. Equal contents give equal
+  // messages.
   v1::MetadataImageProto ToProto() const;
-  // Ends the process if the result has a field above the feature level, which is a bug.
+  // Returns the metadata as a snapshot. Ends the process if the result has a field above the
+  // feature level, which is a bug.
   v1::MetadataSnapshot ToSnapshot() const;
 
   friend bool operator==(const MetadataContents&, const MetadataContents&) = default;

@@ -25,7 +25,7 @@ TEST(MetadataContentsTest, AnUpdateCopiesOnlyTheTopicsThatItChanges) {
                   .ok());
   const MetadataContents shared = image.contents();
   const std::string before = shared.ToSnapshot().SerializeAsString();
-  EXPECT_EQ(&*shared.topics, &image.topics());
+  EXPECT_EQ(&*shared.topics, &image.topics_including_deleted());
 
   ASSERT_TRUE(
       image
@@ -33,15 +33,16 @@ TEST(MetadataContentsTest, AnUpdateCopiesOnlyTheTopicsThatItChanges) {
               {LogIndex(2), Term(1)},
               BatchOf().TopicConfig(TopicNumber(1), "k", "v").RemoveTopic(TopicNumber(3)).batch())
           .ok());
-  const Topic* changed = image.FindTopic(TopicNumber(1));
+  const Topic* changed = image.FindTopicIncludingDeleted(TopicNumber(1));
   EXPECT_NE(&*shared.topics->at(TopicNumber(1)), changed);
-  EXPECT_EQ(&*shared.topics->at(TopicNumber(2)), image.FindTopic(TopicNumber(2)));
+  EXPECT_EQ(&*shared.topics->at(TopicNumber(2)), image.FindTopicIncludingDeleted(TopicNumber(2)));
   EXPECT_EQ(shared.ToSnapshot().SerializeAsString(), before);
 
   ASSERT_TRUE(
       image.Apply({LogIndex(3), Term(1)}, BatchOf().TopicConfig(TopicNumber(1), "k", "w").batch())
           .ok());
-  EXPECT_EQ(image.FindTopic(TopicNumber(1)), changed) << "a topic that is not shared is not copied";
+  EXPECT_EQ(image.FindTopicIncludingDeleted(TopicNumber(1)), changed)
+      << "a topic that is not shared is not copied";
 }
 
 TEST(MetadataContentsTest, ASnapshotKeepsTheHistory) {

@@ -21,8 +21,8 @@ class CopyOnWrite {
   // value become invalid.
   T& Edit() {
     const bool is_shared = value_.use_count() > 1;
-    // use_count() does not synchronize with a thread that has just released its copy. The release
-    // of this pointer does.
+    // use_count() does not synchronize with a thread that has just released its copy. Destroying
+    // `before` decrements the reference count, which provides that synchronization.
     const std::shared_ptr<T> before = value_;
     if (is_shared) value_ = std::make_shared<T>(*before);
     return *value_;

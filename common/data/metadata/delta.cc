@@ -81,11 +81,11 @@ MetadataDelta DeltaBetween(const MetadataImage& before, const MetadataImage& aft
                     [&](BrokerId id) { delta.brokers.insert(id); });
   ForEachDifference(before.broker_configs(), after.broker_configs(),
                     [&](const std::string& name) { delta.broker_configs.insert(name); });
-  for (const auto& [id, topic] : before.topics()) {
-    if (after.FindTopic(id) == nullptr) delta.TopicPurged(id, topic->name);
+  for (const auto& [id, topic] : before.topics_including_deleted()) {
+    if (after.FindTopicIncludingDeleted(id) == nullptr) delta.TopicPurged(id, topic->name);
   }
-  for (const auto& [id, topic] : after.topics()) {
-    const Topic* old = before.FindTopic(id);
+  for (const auto& [id, topic] : after.topics_including_deleted()) {
+    const Topic* old = before.FindTopicIncludingDeleted(id);
     if (old == nullptr) delta.TopicCreated(id, topic->name);
     if (old != nullptr && old->name != topic->name) delta.TopicRenamed(id, old->name);
     CompareTopics(old, *topic, delta);

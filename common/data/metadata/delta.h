@@ -34,18 +34,18 @@ struct MetadataDelta {
   // Brokers with changed settings. "" stands for the settings of the cluster.
   std::set<std::string> broker_configs;
   bool producer_ids_changed = false;
-  // Partitions whose tier has a new pointer. Clients need not learn of this.
+  // Partitions with a new pointer to their manifest in the bucket. Clients need not learn of this.
   std::set<PartitionId> tiers;
-  // True if the PartitionTier of any partition may have changed, because the bucket or its owner
-  // has.
+  // True if the bucket or its owner has changed. This can affect the PartitionTier of every
+  // partition.
   bool bucket_changed = false;
 
   bool empty() const;
 
   void TopicCreated(TopicId id, std::string name);
   void TopicRenamed(TopicId id, std::string old_name);
-  // Removes all other entries of the topic. If the topic was created in this delta, nothing of it
-  // remains.
+  // Marks the topic as purged, and drops its other changes from this delta. A topic that was also
+  // created in this delta is not listed at all.
   void TopicPurged(TopicId id, std::string name);
   // Adds the changes of `later`, which must begin at the image at which this delta ends.
   void Merge(const MetadataDelta& later);
@@ -53,7 +53,8 @@ struct MetadataDelta {
   friend bool operator==(const MetadataDelta&, const MetadataDelta&) = default;
 };
 
-// Compares two images. Used when a broker receives a whole image although it has an older one.
+// Returns the differences between two images. A broker needs them when it receives a full image
+// instead of incremental changes.
 MetadataDelta DeltaBetween(const MetadataImage& before, const MetadataImage& after);
 
 }  // namespace conclave

@@ -10,18 +10,20 @@
 
 namespace conclave {
 
-// Identifies one state of the metadata. A position alone is not enough: a quorum that was founded
-// again, or restored from a copy, uses the same positions for other changes.
+// Identifies one state of the metadata. A position alone is not enough: a quorum that was
+// bootstrapped again, or restored from a backup, uses the same positions for other changes.
 struct HistoryMark {
-  // None if there is no metadata yet, or an older version has written it.
+  // The id of the quorum that wrote the metadata. It is unset if there is no metadata yet, or if an
+  // older version wrote the metadata.
   QuorumId quorum;
-  // The position of the last batch, and the time in it, in milliseconds since 1970.
+  // The position of the last metadata batch.
   MetadataPosition position;
+  // The timestamp of the last metadata batch, in milliseconds since 1970.
   int64_t changed_unix_ms = 0;
-  // The time in the first batch of the same term.
+  // The timestamp of the first metadata batch in the Raft term of `position`.
   int64_t term_started_unix_ms = 0;
 
-  // An invalid quorum id counts as none.
+  // Converts the Protobuf form. An invalid quorum id is treated as unset.
   static HistoryMark FromProto(const v1::HistoryMark& proto);
   v1::HistoryMark ToProto() const;
 
@@ -32,7 +34,8 @@ struct HistoryMark {
 std::string ToString(const HistoryMark& mark);
 
 // A recovery of the quorum raises all leader epochs and partition epochs to a multiple of this
-// number, because lost changes may have used the next epochs.
+// number. The recovery may have lost changes that raised the epochs, and the jump avoids using
+// those epochs twice.
 inline constexpr int32_t kRecoveryEpochStep = 1'000'000;
 
 }  // namespace conclave

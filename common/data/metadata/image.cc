@@ -52,13 +52,13 @@ const Broker* MetadataImage::FindBroker(BrokerId id) const {
   return found == contents_.brokers.end() ? nullptr : &found->second;
 }
 
-const Topic* MetadataImage::FindTopic(TopicId id) const {
-  const auto found = topics().find(id);
-  return found == topics().end() ? nullptr : &*found->second;
+const Topic* MetadataImage::FindTopicIncludingDeleted(TopicId id) const {
+  const auto found = topics_including_deleted().find(id);
+  return found == topics_including_deleted().end() ? nullptr : &*found->second;
 }
 
-const Topic* MetadataImage::FindVisibleTopic(TopicId id) const {
-  const Topic* topic = FindTopic(id);
+const Topic* MetadataImage::FindTopicById(TopicId id) const {
+  const Topic* topic = FindTopicIncludingDeleted(id);
   return topic != nullptr && !topic->deletion ? topic : nullptr;
 }
 
@@ -69,11 +69,12 @@ const Topic* MetadataImage::FindTopic(std::string_view name) const {
 
 const Topic* MetadataImage::FindColliding(std::string_view name) const {
   const auto found = topic_by_canonical_name_->find(CanonicalTopicName(name));
-  return found == topic_by_canonical_name_->end() ? nullptr : FindTopic(found->second);
+  return found == topic_by_canonical_name_->end() ? nullptr
+                                                  : FindTopicIncludingDeleted(found->second);
 }
 
 const Partition* MetadataImage::FindPartition(const PartitionId& id) const {
-  const Topic* topic = FindTopic(id.topic);
+  const Topic* topic = FindTopicIncludingDeleted(id.topic);
   if (topic == nullptr || id.index < PartitionIndex(0)) return nullptr;
   const auto index = static_cast<size_t>(id.index.value());
   return index < topic->partitions.size() ? &topic->partitions[index] : nullptr;
@@ -162,7 +163,7 @@ void MetadataImage::PutPartition(const PartitionId& id, Partition partition) {
   if (index == partitions.size()) {
     partitions.push_back({});
     ++partition_count_;
-    if (FindTopic(id.topic)->deletion) ++deleted_partition_count_;
+    if (FindTopicIncludingDeleted(id.topic)->deletion) ++deleted_partition_count_;
     Index(id, partition);
   } else if (partition.replicas != partitions[index].replicas ||
              partition.IsMoving() != partitions[index].IsMoving()) {
@@ -181,7 +182,7 @@ void MetadataImage::RemoveLastPartition(TopicId id) {
   Unindex({id, PartitionIndex(static_cast<int32_t>(partitions.size()) - 1)}, partitions.back());
   partitions.pop_back();
   --partition_count_;
-  if (FindTopic(id)->deletion) --deleted_partition_count_;
+  if (FindTopicIncludingDeleted(id)->deletion) --deleted_partition_count_;
 }
 
 void MetadataImage::Index(const PartitionId& id, const Partition& partition) {

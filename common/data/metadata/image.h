@@ -48,13 +48,14 @@ class MetadataImage {
   absl::Status Apply(MetadataPosition position, const v1::MetadataBatch& batch,
                      MetadataDelta* delta = nullptr);
 
-  // Converts the image without its position. Equal images give equal messages.
+  // Converts the image to Protobuf, without its position in the metadata log. Equal images give
+  // equal messages.
   v1::MetadataImageProto ToProto() const { return contents_.ToProto(); }
-  // Reads an image and checks it like Apply() checks records.
+  // Builds an image from its Protobuf form, and validates it with the rules of Apply().
   static absl::StatusOr<MetadataImage> FromProto(const v1::MetadataImageProto& proto,
                                                  MetadataPosition position);
 
-  // Reads a serialized v1::MetadataSnapshot, with the same checks.
+  // Reads a serialized v1::MetadataSnapshot, and validates the image in it.
   static absl::StatusOr<MetadataImage> FromSnapshot(const std::string& data);
 
   // The metadata without the lookup tables that are derived from it. A copy is cheap, and another
@@ -73,7 +74,7 @@ class MetadataImage {
 
   const std::map<BrokerId, Broker>& brokers() const { return contents_.brokers; }
   // All topics whose partitions the cluster keeps, including the deleted ones; see Topic::deletion.
-  const TopicMap& topics() const { return *contents_.topics; }
+  const TopicMap& topics_including_deleted() const { return *contents_.topics; }
   // The topics that can be undeleted, as pairs of TopicDeletion::unix_ms and id, the oldest first.
   const std::set<std::pair<int64_t, TopicId>>& deleted_topics() const { return *deleted_; }
   // Settings of brokers. The key is the broker's id in decimal, or "" for the settings of the
@@ -88,7 +89,7 @@ class MetadataImage {
   const ConfigMap& ConfigsOfGroup(const std::string& group) const;
   // Returns the defaults that the cluster has set for a topic, by the keys of the topic settings.
   ConfigMap DefaultsOfTopic(std::string_view topic) const;
-  // The topics that were purged last. No new topic can get one of their ids.
+  // The topics that were purged most recently. No new topic can get one of their ids.
   const PurgedTopics& purged_topics() const { return *contents_.purged_topics; }
   const SecurityMetadata& security() const { return contents_.security; }
   const BalanceState& balance() const { return *contents_.balance; }
@@ -98,27 +99,33 @@ class MetadataImage {
   // which is greater between the two steps of an upgrade.
   FeatureLevel feature_level() const { return contents_.feature_level; }
   FeatureLevel required_level() const { return contents_.required_level; }
-  // Returns UNSUPPORTED_VERSION unless `release` supports both.
+  // Returns UNSUPPORTED_VERSION unless `release` supports both feature_level() and
+  // required_level().
   absl::Status CheckSupportedBy(const Release& release) const;
   // The number of all partitions, and of those that belong to deleted topics.
   size_t partition_count() const { return partition_count_; }
   size_t deleted_partition_count() const { return deleted_partition_count_; }
   // The numbers of the topics and the partitions that clients can see.
-  size_t visible_topic_count() const { return topics().size() - deleted_->size(); }
+  size_t visible_topic_count() const {
+    return topics_including_deleted().size() - deleted_->size();
+  }
   size_t visible_partition_count() const { return partition_count_ - deleted_partition_count_; }
 
   // Return nullptr if the item does not exist. The pointers are valid until the image changes.
   const Broker* FindBroker(BrokerId id) const;
-  // Also finds a deleted topic. Use FindVisibleTopic() for an id that a client has sent.
-  const Topic* FindTopic(TopicId id) const;
-  const Topic* FindVisibleTopic(TopicId id) const;
   const Topic* FindTopic(std::string_view name) const;
+  const Topic* FindTopicById(TopicId id) const;
+  // Returns the topic with this id, even if it is deleted. Clients must not see deleted topics, so
+  // never use this for an id that a client has sent.
+  const Topic* FindTopicIncludingDeleted(TopicId id) const;
   // Returns the topic whose name equals `name` or collides with it (see CanonicalTopicName).
   const Topic* FindColliding(std::string_view name) const;
+  // Returns the partition, or nullptr. It also finds the partitions of deleted topics, which the
+  // brokers still replicate.
   const Partition* FindPartition(const PartitionId& id) const;
 
-  // Returns true if the broker is eligible, and has a replica of the partition in a directory that
-  // is online.
+  // Returns true if the broker is neither fenced nor stopping, and has a replica of the partition
+  // in a directory that is online.
   bool IsEligible(BrokerId broker, const Partition& partition) const;
 
   // Returns all partitions with a replica on `broker`, whether the replica is in the ISR or not.
@@ -143,8 +150,8 @@ class MetadataImage {
   void IndexName(const Topic& topic);
   void UnindexName(const Topic& topic);
   Topic& EditTopic(TopicId id) { return contents_.topics.Edit().at(id).Edit(); }
-  // Replaces a partition. If `id.index` equals the number of partitions of the topic, adds a new
-  // one. It must not be greater.
+  // Replaces a partition, or appends a partition if `id.index` equals the topic's partition count.
+  // `id.index` must not exceed that count.
   void PutPartition(const PartitionId& id, Partition partition);
   // Removes the partition with the greatest number.
   void RemoveLastPartition(TopicId id);

@@ -13,10 +13,9 @@ namespace {
 
 absl::Status InBatch(MetadataPosition position, const std::string& where,
                      const absl::Status& status) {
-  return MakeError(
-      ErrorCodeOf(status),
-      absl::StrCat("metadata batch at index ", position.index.value(), " (term ",
-                   position.term.value(), ") refused", where, ": ", std::string(status.message())));
+  return MakeError(ErrorCodeOf(status), "metadata batch at index ", position.index.value(),
+                   " (term ", position.term.value(), ") refused", where, ": ",
+                   std::string(status.message()));
 }
 
 // Calls `visit` for the records that make up an image, in an order in which they can be applied.
@@ -101,10 +100,8 @@ absl::Status MetadataImage::Apply(MetadataPosition position, const v1::MetadataB
   if (position.index <= history().position.index || position.term < history().position.term) {
     return InBatch(
         position, "",
-        MakeError(
-            v1::CORRUPT_MESSAGE,
-            absl::StrCat("this image is at index ", history().position.index.value(), " (term ",
-                         history().position.term.value(), "), and positions must increase")));
+        MakeError(v1::CORRUPT_MESSAGE, "this image is at index ", history().position.index.value(),
+                  " (term ", history().position.term.value(), "), and positions must increase"));
   }
   const HistoryMark before = history();
   MetadataReplay replay(*this, position);
@@ -153,9 +150,8 @@ absl::StatusOr<MetadataImage> MetadataImage::FromProto(const v1::MetadataImagePr
     return replay.Finish();
   };
   if (auto status = restore(); !status.ok()) {
-    return MakeError(ErrorCodeOf(status),
-                     absl::StrCat("metadata image at index ", position.index.value(),
-                                  " refused: ", std::string(status.message())));
+    return MakeError(ErrorCodeOf(status), "metadata image at index ", position.index.value(),
+                     " refused: ", std::string(status.message()));
   }
   image.contents_.history.changed_unix_ms = proto.changed_unix_ms();
   for (const v1::HistoryMark& mark : proto.recovered_from()) {

@@ -75,7 +75,7 @@ TEST_F(ImageTest, ContainsTheDataOfTheRecords) {
   EXPECT_EQ(image_.FindBroker(BrokerId(1))->epoch, BrokerEpoch(2));
   EXPECT_FALSE(image_.FindBroker(BrokerId(1))->fenced);
   ASSERT_NE(image_.FindTopic("t"), nullptr);
-  EXPECT_EQ(image_.FindTopic("t"), image_.FindTopic(topic_));
+  EXPECT_EQ(image_.FindTopic("t"), image_.FindTopicIncludingDeleted(topic_));
   EXPECT_EQ(image_.FindTopic("t")->configs.at("retention.ms"), "1000");
   EXPECT_EQ(image_.partition_count(), 2u);
   EXPECT_EQ(image_.PartitionsOn(BrokerId(1)).size(), 2u);
@@ -123,7 +123,7 @@ TEST_F(ImageTest, TheOldestOfManyDeletedTopicsAreForgotten) {
   // The rollback must also restore the oldest id at its place.
   Refuse(BatchOf().RemoveTopic(topic_).RemoveTopic(topic_));
   Apply(BatchOf().Topic(TopicNumber(11), "again"));
-  EXPECT_NE(image_.FindTopic(TopicNumber(11)), nullptr);
+  EXPECT_NE(image_.FindTopicIncludingDeleted(TopicNumber(11)), nullptr);
 }
 
 TEST_F(ImageTest, ANewRegistrationIsFencedAndHasItsIndexAsEpoch) {
@@ -286,7 +286,7 @@ TEST_F(ImageTest, ADeletionAndAnUndeleteAreCheckedAndRolledBack) {
   for (const MetadataImage* image : {&copy, &std::as_const(image_)}) {
     EXPECT_EQ(image->deleted_partition_count(), 2u);
     EXPECT_EQ(image->deleted_topics().size(), 1u);
-    EXPECT_EQ(image->FindTopic(std::string_view("t"))->id, TopicNumber(9));
+    EXPECT_EQ(image->FindTopic("t")->id, TopicNumber(9));
   }
 }
 

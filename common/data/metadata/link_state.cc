@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 
 namespace conclave {
@@ -27,9 +26,8 @@ const v1::LinkRecord* LinkState::Find(const std::string& name) const {
 
 absl::StatusOr<const v1::LinkRecord*> LinkState::Get(const std::string& name) const {
   if (const v1::LinkRecord* link = Find(name)) return link;
-  return MakeError(
-      v1::RESOURCE_NOT_FOUND,
-      absl::StrCat("link \"", name, "\" does not exist; 'conclave link status' lists all links"));
+  return MakeError(v1::RESOURCE_NOT_FOUND, "link \"", name,
+                   "\" does not exist; 'conclave link status' lists all links");
 }
 
 std::vector<TopicId> LinkState::TopicsOf(uint64_t link) const {
@@ -113,11 +111,9 @@ void LinkState::ForgetAcl(const v1::Acl& acl) {
 
 absl::Status LinkedTopicError(const std::string& topic, const std::string& link) {
   return MakeError(
-      v1::POLICY_VIOLATION,
-      absl::StrCat(
-          "topic \"", topic, "\" is a read-only copy, which the link \"", link,
-          "\" fills. Use the source cluster, or open the topic with 'conclave link promote ", link,
-          " ", topic, "'"));
+      v1::POLICY_VIOLATION, "topic \"", topic, "\" is a read-only copy, which the link \"", link,
+      "\" fills. Use the source cluster, or open the topic with 'conclave link promote ", link, " ",
+      topic, "'");
 }
 
 bool IsStopped(v1::CopyState state) {

@@ -36,13 +36,15 @@ class LinkState {
 
   // Returns the topics that a link copies or has promoted.
   std::vector<TopicId> TopicsOf(uint64_t link) const;
-  // Returns nullptr unless a link copies the topic or has promoted it.
+  // Returns the mirroring state of a topic; nullptr unless a cluster link mirrors the topic or has
+  // promoted it.
   const v1::LinkedTopicRecord* FindTopic(TopicId topic) const;
   // Returns the id of the link that copies the topic; 0 if producers may write to the topic.
   uint64_t CopyingLinkOf(TopicId topic) const;
   // Returns LinkedTopicError() if a link copies the topic.
   absl::Status CheckNotLinked(TopicId topic, const std::string& name) const;
-  // Returns an empty record, whose version is 0, if nothing is stored for the partition.
+  // Returns the mirroring state of a partition. Returns an empty record, whose version is 0, if
+  // nothing is stored for the partition.
   const v1::LinkedPartitionRecord& CopyOf(const PartitionId& id) const;
   // Returns the ACLs that a link has created. The link must exist.
   const AclSet& AclsOf(uint64_t link) const { return *links_->at(link).acls; }
@@ -51,7 +53,8 @@ class LinkState {
   std::vector<v1::MetadataRecord> ToRecords() const;
 
   void SetLink(const v1::LinkRecord& record);
-  // If the topic had another link, its partitions begin again in the first state.
+  // Stores the link state of a topic. If the topic belonged to a different link, the stored states
+  // of its partitions are cleared.
   void SetTopic(TopicId topic, const v1::LinkedTopicRecord& record);
   void SetPartition(const PartitionId& id, const v1::LinkedPartitionRecord& record);
   void ForgetTopic(TopicId topic);
@@ -79,7 +82,7 @@ class LinkState {
 // Returns the POLICY_VIOLATION for a client that tries to change a topic which a link copies.
 absl::Status LinkedTopicError(const std::string& topic, const std::string& link);
 
-// Returns true if a partition in this state waits for an operator.
+// Returns true if mirroring has stopped in this state, and needs an operator to continue.
 bool IsStopped(v1::CopyState state);
 
 }  // namespace conclave

@@ -2,7 +2,6 @@
 
 #include <optional>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/data/config/topic_config.h"
 
@@ -46,14 +45,12 @@ absl::Status CheckRequiredTopicConfigs(std::string_view topic, const Configs& be
   for (const auto& [key, value] : RequiredTopicConfigs(topic)) {
     const auto new_value = ValueOrDefault(after, key);
     if (new_value == value || new_value == ValueOrDefault(before, key)) continue;
-    return MakeError(
-        v1::INVALID_CONFIG,
-        absl::StrCat("topic ", std::string(topic), " stores ",
+    return MakeError(v1::INVALID_CONFIG, "topic ", std::string(topic), " stores ",
                      topic == kConsumerOffsetsTopic ? "the committed offsets of all consumer groups"
                                                     : "the outcomes of all transactions",
                      " and must keep ", key, "=", value, "; with ", key, "=", *new_value,
                      after.contains(key) ? "" : ", the default,",
-                     " the cluster could lose them or fill its disks. Nothing was changed"));
+                     " the cluster could lose them or fill its disks. Nothing was changed");
   }
   return absl::OkStatus();
 }

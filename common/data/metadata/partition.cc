@@ -235,9 +235,9 @@ absl::Status CheckPartition(const Partition& partition) {
     }
   }
   if (!v1::FlushPolicy_IsValid(partition.flush_policy)) {
-    return MakeError(v1::UNSUPPORTED_VERSION,
-                     absl::StrCat("flush policy ", static_cast<int>(partition.flush_policy),
-                                  " is not known to this version; upgrade this node"));
+    return MakeError(v1::UNSUPPORTED_VERSION, "flush policy ",
+                     static_cast<int>(partition.flush_policy),
+                     " is not known to this version; upgrade this node");
   }
   if (partition.leader != kNoBroker && !partition.InIsr(partition.leader)) {
     return InvalidPartition(

@@ -32,18 +32,21 @@ struct PartitionReplica {
   friend constexpr bool operator==(const PartitionReplica&, const PartitionReplica&) = default;
 };
 
-// A future replica follows the leader like the replica of a separate broker. These functions
-// convert between the id of a broker and the negative id under which its future replica takes part
-// in replication. The negative ids are neither stored nor sent.
+// A future replica (the target of a move between directories) follows the leader like the replica
+// of a separate broker. These functions convert between the id of a broker and the negative id
+// under which its future replica takes part in replication. The negative ids are neither stored nor
+// sent.
 constexpr BrokerId FutureIdOf(BrokerId broker) {
   return BrokerId(static_cast<int32_t>(int64_t{-2} - broker.value()));
 }
-// No negative id is left for the greatest id of a broker.
+// Returns true if the broker can move replicas between its directories. Only the broker id
+// INT32_MAX cannot, because FutureIdOf() overflows for it.
 constexpr bool CanHaveFuture(BrokerId broker) { return FutureIdOf(broker) != broker; }
 constexpr bool IsFutureId(BrokerId id) { return id < kNoBroker; }
 constexpr BrokerId BrokerOf(BrokerId id) { return IsFutureId(id) ? FutureIdOf(id) : id; }
 
-// See v1::PartitionMove.
+// An unfinished move of a partition's replicas to other brokers or to another directory; see
+// v1::PartitionMove.
 struct PartitionMove {
   v1::MoveReason reason = v1::MOVE_REASON_OPERATOR;
   uint64_t bytes_per_second = 0;
@@ -63,8 +66,8 @@ struct Partition {
   // has lost records or may have lost some; `note` then says so.
   std::vector<BrokerId> isr;
   // Eligible leader replicas (KIP-966), a subset of the replicas that shares no member with the
-  // ISR. When they left, the remaining ISR was smaller than min.insync.replicas, so they have all
-  // committed records.
+  // ISR. When they left the ISR, it was below min.insync.replicas. The high watermark could not
+  // advance after that, so they have all committed records.
   std::vector<BrokerId> elr;
   // The leader, which is in the ISR; kNoBroker if there is none.
   BrokerId leader = kNoBroker;
@@ -74,7 +77,8 @@ struct Partition {
   PartitionEpoch partition_epoch;
   // Why the partition has no leader, or a warning that records may be lost; for operators.
   std::string note;
-  // See PartitionRecord.stopped_uncleanly. These replicas are neither in the ISR nor in the ELR.
+  // Replicas that may have lost records in an unclean stop. They are neither in the ISR nor in the
+  // ELR; see PartitionRecord.stopped_uncleanly.
   std::vector<BrokerId> stopped_uncleanly;
   // The flush policy in effect; see PartitionRecord.flush_policy.
   v1::FlushPolicy flush_policy = v1::FLUSH_POLICY_FSYNC;
@@ -83,9 +87,11 @@ struct Partition {
   // are in sync. A replica that an earlier reassignment has added may be in both lists.
   std::vector<BrokerId> adding;
   std::vector<BrokerId> removing;
-  // See PartitionRecord.not_compared. These replicas are not in the ISR.
+  // Out-of-sync replicas that may have acknowledged records which the leader lacks. The leader was
+  // elected without a comparison of its log with their logs.
   std::vector<BrokerId> not_compared;
-  // See PartitionRecord.
+  // The unfinished move of the replicas, if any. PartitionRecord documents this and the next
+  // fields.
   std::optional<PartitionMove> move;
   bool is_placed_by_hand = false;
   std::optional<LeaderEpoch> undelete_epoch = {};
@@ -94,7 +100,8 @@ struct Partition {
   bool IsReassigned() const { return !adding.empty() || !removing.empty(); }
   // Returns true if replicas move to other brokers or to another directory.
   bool IsMoving() const { return IsReassigned() || future() != nullptr; }
-  // Returns nullptr unless a replica moves to another directory of its broker.
+  // Returns the target of a move between two directories of a broker; nullptr if there is no such
+  // move.
   const PartitionReplica* future() const { return move && move->future ? &*move->future : nullptr; }
   // Returns the new replicas that are not in sync yet, including the future replica.
   std::vector<PartitionReplica> Copies() const;

@@ -10,11 +10,11 @@
 
 namespace conclave {
 
-// The ids of the topics that were purged last. Controllers use them to recognize late retries of
-// requests that created or purged a topic. Brokers use them to decide which logs and committed
-// offsets they may delete. When the list is full, the oldest id is forgotten. This is safe, because
-// retries end with the deadline of the request, and brokers never delete logs of unknown topics.
-// The class is a value type; copying takes time in proportion to the number of ids.
+// The ids of the topics that were purged most recently. Controllers use them to recognize late
+// retries of requests that created or purged a topic. Brokers use them to decide which logs and
+// committed offsets they may delete. When the list is full, the oldest id is forgotten. This is
+// safe, because retries end with the deadline of the request, and brokers never delete logs of
+// unknown topics. The class is a value type; copying takes time in proportion to the number of ids.
 class PurgedTopics {
  public:
   static constexpr size_t kMaxRemembered = 10'000;

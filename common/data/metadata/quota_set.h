@@ -15,8 +15,8 @@
 
 namespace conclave {
 
-// Returns INVALID_REQUEST if the entity names nobody, a name is too long, or a limit is negative
-// or does not fit the entity.
+// Validates a quota. Returns INVALID_REQUEST if it names no user, client id or IP address, or if a
+// name is too long. Limits must not be negative, and must apply to that kind of entity.
 absl::Status CheckQuota(const v1::Quota& quota);
 bool HasLimits(const v1::Quota& quota);
 
@@ -28,7 +28,7 @@ class QuotaSet {
   struct Limit {
     // The limit in bytes or requests per second.
     int64_t per_second = 0;
-    // All clients with the same value share the limit.
+    // All clients with the same `shared_by` key share the limit.
     Key shared_by;
   };
 
@@ -45,7 +45,8 @@ class QuotaSet {
   // them.
   std::optional<Limit> Find(const std::string& user, const std::string& client_id,
                             v1::QuotaKind kind, const std::string& subject = "") const;
-  // Returns the limit for requests, by the same rules.
+  // Returns a client's limit in requests per second. If several quotas match, it chooses as Find()
+  // does.
   std::optional<Limit> FindForRequests(const std::string& user, const std::string& client_id,
                                        const std::string& subject = "") const;
   // Returns the new connections per second that an address may open.
@@ -66,7 +67,7 @@ class QuotaSet {
                                  const std::string& subject, int64_t Limits::*which) const;
 
   std::map<Key, Limits> limits_;
-  // The key is the address, or empty for the default.
+  // The limits for new connections per second, by IP address. The empty key holds the default.
   std::map<std::string, int64_t> connection_limits_;
 };
 

@@ -137,7 +137,7 @@ absl::Status MetadataReplay::Restore(const v1::BrokerState& state) {
 absl::Status MetadataReplay::RestorePurged(const std::string& topic_id) {
   const auto id = TopicId::FromBytes(topic_id);
   if (!id || id->IsNone()) return InvalidRecord("the id of a deleted topic is invalid");
-  if (image_.FindTopic(*id) != nullptr || image_.purged_topics().Contains(*id)) {
+  if (image_.FindTopicIncludingDeleted(*id) != nullptr || image_.purged_topics().Contains(*id)) {
     return InvalidRecord(absl::StrCat("deleted topic ", id->ToString(), " occurs twice"));
   }
   RememberPurged(*id);
@@ -280,7 +280,8 @@ absl::Status MetadataReplay::Replay(const v1::TierRecord& record) {
 
 absl::Status MetadataReplay::Replay(const v1::RestoredEndsRecord& record) {
   const TopicId id = TopicId::FromBytes(record.topic_id()).value_or(TopicId());
-  if (!image_.bucket().is_set() || image_.FindTopic(id) == nullptr || record.restore_epoch() <= 0 ||
+  if (!image_.bucket().is_set() || image_.FindTopicIncludingDeleted(id) == nullptr ||
+      record.restore_epoch() <= 0 ||
       std::ranges::any_of(record.ends(), [](int64_t end) { return end < 0; })) {
     return InvalidRecord(absl::StrCat("the restored ends of topic ", id.ToString(),
                                       " are invalid, or the topic or the bucket does not exist"));
@@ -314,7 +315,7 @@ absl::Status MetadataReplay::Replay(const v1::LinkRecord& record) {
 
 absl::Status MetadataReplay::Replay(const v1::LinkedTopicRecord& record) {
   const TopicId id = TopicId::FromBytes(record.topic_id()).value_or(TopicId());
-  const Topic* topic = image_.FindVisibleTopic(id);
+  const Topic* topic = image_.FindTopicById(id);
   if (topic == nullptr) return UnknownTopic(record.topic_id());
   if (IsInternalTopicName(topic->name) || image_.links().Find(record.link_id()) == nullptr)
     return InvalidRecord("topic " + topic->name + " is internal, or its link does not exist");
@@ -421,7 +422,7 @@ absl::Status MetadataReplay::Replay(const v1::UnregisterBrokerRecord& record) {
 absl::Status MetadataReplay::Replay(const v1::TopicRecord& record) {
   const auto id = TopicId::FromBytes(record.topic_id());
   if (!id || id->IsNone()) return InvalidRecord("a topic id is invalid");
-  if (image_.FindTopic(*id) != nullptr) {
+  if (image_.FindTopicIncludingDeleted(*id) != nullptr) {
     return InvalidRecord(absl::StrCat("topic id ", id->ToString(), " is already in use"));
   }
   if (image_.purged_topics().Contains(*id)) {
@@ -446,7 +447,7 @@ absl::Status MetadataReplay::CheckNameOf(const v1::TopicRecord& record) const {
 
 absl::Status MetadataReplay::ReplayTopicChange(const v1::TopicRecord& record) {
   const auto id = TopicId::FromBytes(record.topic_id());
-  const Topic* topic = id ? image_.FindTopic(*id) : nullptr;
+  const Topic* topic = id ? image_.FindTopicIncludingDeleted(*id) : nullptr;
   if (topic == nullptr) return UnknownTopic(record.topic_id());
   if (topic->deletion.has_value() == record.has_deleted_unix_ms()) {
     return InvalidRecord(absl::StrCat("topic ", id->ToString(),
@@ -468,9 +469,10 @@ absl::Status MetadataReplay::ReplayTopicChange(const v1::TopicRecord& record) {
 
 absl::Status MetadataReplay::Replay(const v1::RemoveTopicRecord& record) {
   const auto id = TopicId::FromBytes(record.topic_id());
-  if (!id || image_.FindTopic(*id) == nullptr) return UnknownTopic(record.topic_id());
+  if (!id || image_.FindTopicIncludingDeleted(*id) == nullptr)
+    return UnknownTopic(record.topic_id());
   if (image_.bucket().HasTier(*id) ||
-      TierModeOf(image_, *image_.FindTopic(*id)) != TierMode::kNone) {
+      TierModeOf(image_, *image_.FindTopicIncludingDeleted(*id)) != TierMode::kNone) {
     EditBucket().PurgeTopic(*id);
   }
   if (image_.bucket().RestoredEndOf({*id, PartitionIndex(0)})) EditBucket().ForgetRestoredEnds(*id);
@@ -484,7 +486,7 @@ absl::Status MetadataReplay::Replay(const v1::RemoveTopicRecord& record) {
 
 absl::Status MetadataReplay::Replay(const v1::PartitionRecord& record) {
   const auto topic_id = TopicId::FromBytes(record.topic_id());
-  const Topic* topic = topic_id ? image_.FindTopic(*topic_id) : nullptr;
+  const Topic* topic = topic_id ? image_.FindTopicIncludingDeleted(*topic_id) : nullptr;
   if (topic == nullptr) return UnknownTopic(record.topic_id());
   const PartitionId id{*topic_id, PartitionIndex(record.partition())};
   const auto count = static_cast<int64_t>(topic->partitions.size());
@@ -534,15 +536,14 @@ absl::Status MetadataReplay::Replay(const v1::ConfigRecord& record) {
     case v1::CONFIG_RESOURCE_GROUP:
       return ReplayGroupConfig(record);
     default:
-      return MakeError(v1::UNSUPPORTED_VERSION,
-                       absl::StrCat("a setting of an unknown resource type (",
-                                    static_cast<int>(record.resource()), "); upgrade this node"));
+      return MakeError(v1::UNSUPPORTED_VERSION, "a setting of an unknown resource type (",
+                       static_cast<int>(record.resource()), "); upgrade this node");
   }
 }
 
 absl::Status MetadataReplay::ReplayTopicConfig(const v1::ConfigRecord& record) {
   const auto id = TopicId::Parse(record.resource_name());
-  if (!id || image_.FindTopic(*id) == nullptr) {
+  if (!id || image_.FindTopicIncludingDeleted(*id) == nullptr) {
     return InvalidRecord(
         absl::StrCat("a setting of topic ", record.resource_name(), ", which does not exist"));
   }

@@ -22,7 +22,8 @@ class MetadataReplay {
       : image_(image), position_(position) {}
 
   absl::Status Record(const v1::MetadataRecord& record);
-  // Adds a broker from a complete image. Its state has fields that no single record contains.
+  // Adds a broker while a full metadata image is loaded. `state` has more fields than a
+  // registration record.
   absl::Status Restore(const v1::BrokerState& state);
   // Adds the id of a purged topic from a complete image. All topics must have been added before.
   absl::Status RestorePurged(const std::string& topic_id);
@@ -42,7 +43,8 @@ class MetadataReplay {
   absl::Status Replay(const v1::UnregisterBrokerRecord& record);
   absl::Status Replay(const v1::TopicRecord& record);
   absl::Status ReplayTopicChange(const v1::TopicRecord& record);
-  // Checks the name in the record. It must be free, unless the record is for a deleted topic.
+  // Checks the topic name in the record. No other topic may use the name, unless the record is for
+  // a deleted topic.
   absl::Status CheckNameOf(const v1::TopicRecord& record) const;
   absl::Status Replay(const v1::RemoveTopicRecord& record);
   absl::Status Replay(const v1::PartitionRecord& record);
@@ -51,7 +53,7 @@ class MetadataReplay {
   absl::Status ReplayTopicConfig(const v1::ConfigRecord& record);
   absl::Status ReplayBrokerConfig(const v1::ConfigRecord& record);
   absl::Status ReplayGroupConfig(const v1::ConfigRecord& record);
-  // Gives the topics without a value of their own the new default of a topic setting.
+  // Applies a new cluster default to all topics that do not override the setting.
   void ApplyTopicDefault(const std::string& key, const std::optional<std::string>& value);
   absl::Status Replay(const v1::ProducerIdsRecord& record);
   absl::Status Replay(const v1::User& record);
@@ -67,11 +69,11 @@ class MetadataReplay {
   absl::Status Replay(const v1::LinkedTopicRecord& record);
   absl::Status Replay(const v1::LinkedPartitionRecord& record);
   absl::Status Replay(const v1::CopiedAclRecord& record);
-  // Returns the state of the links for a change, which RollBack() undoes.
+  // Returns the mutable state of the cluster links. RollBack() undoes any changes to it.
   LinkState& EditLinks();
-  // Returns the state of the bucket for a change, which RollBack() undoes.
+  // Returns the mutable state of the bucket. RollBack() undoes any changes to it.
   BucketState& EditBucket();
-  // Returns the security metadata for a change, which RollBack() undoes.
+  // Returns the mutable security metadata. RollBack() undoes any changes to it.
   SecurityMetadata& EditSecurity();
 
   void PutBroker(Broker broker);

@@ -8,7 +8,7 @@ namespace conclave {
 // Where a partition ended when its cluster was restored from a bucket. New records get the offsets
 // from there on, which the old cluster may have used for other records.
 struct RestoredEnd {
-  // Identifies the restore; see RestoredEndsRecord.
+  // The first leader epoch of the restored partition. It identifies the restore.
   LeaderEpoch restore_epoch;
   Offset offset;
 };

@@ -12,14 +12,14 @@
 
 namespace conclave {
 
-// Returns INVALID_REQUEST if a field does not have the form that the message describes.
+// Returns INVALID_REQUEST if a field does not have the form that v1::RevokedCertificate documents.
 absl::Status CheckRevokedCertificate(const v1::RevokedCertificate& certificate);
 
 // The certificates of clients that the nodes refuse.
 class RevocationList {
  public:
-  // A controller that has lost a part of its metadata adds this id, and then refuses the
-  // certificates of all clients. No stored revocation has this id.
+  // A wildcard id that revokes all client certificates. A controller adds it after losing metadata,
+  // because the lost part may have contained revocations. The id is never stored.
   static constexpr char kUnknownRevocations[] = "*";
 
   // Adds, replaces or removes one entry.

@@ -17,7 +17,8 @@ struct SecurityMetadata {
   CopyOnWrite<QuotaSet> quotas;
   CopyOnWrite<RevocationList> revocations;
 
-  // Returns the part that a node can use while its metadata may be old, because it allows nothing.
+  // Returns a copy with only the revoked certificates. Revocations never grant access, so a node
+  // can use them even while its metadata may be stale.
   SecurityMetadata OnlyRevocations() const {
     SecurityMetadata part;
     part.revocations = revocations;

@@ -15,7 +15,7 @@ namespace conclave {
 struct ShardScope {
   BrokerId broker;
   DirectoryId directory;
-  // The shard is number `index` of the `count` shards of its directory.
+  // The index of this shard within its data directory, from 0 to `count` - 1.
   int index = 0;
   int count = 1;
 
@@ -26,12 +26,14 @@ struct ShardScope {
   bool IsAssigned(const PartitionId& id, const Partition* partition) const {
     return partition != nullptr && partition->DirectoryOn(broker) == directory && Owns(id);
   }
-  // Like IsAssigned(), but a future replica counts, too.
+  // Returns true if the metadata assigns a replica to this shard, or if a replica is moving to this
+  // shard from another directory.
   bool Holds(const PartitionId& id, const Partition* partition) const {
     return partition != nullptr && partition->DirectoryOn(MemberIn(*partition)) == directory &&
            Owns(id);
   }
-  // Returns the id under which the log in this directory takes part in the partition's replication.
+  // Returns the replica id of the partition's log in this directory: the broker id, or FutureIdOf()
+  // if the replica is moving to this directory.
   BrokerId MemberIn(const Partition& partition) const {
     const PartitionReplica* future = partition.future();
     return future != nullptr && *future == PartitionReplica{broker, directory} ? FutureIdOf(broker)

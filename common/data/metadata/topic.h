@@ -27,7 +27,8 @@ struct TopicDeletion {
 
 struct Topic {
   TopicId id;
-  // A deleted topic has the name that NameWhileDeleted() returns. No lookup by name finds it.
+  // The name of the topic. A deleted topic is named "<name>~deleted", and no lookup by name finds
+  // it.
   std::string name;
   // The partitions in order: the partition with number N is at index N.
   CopyOnWriteVector<Partition> partitions;

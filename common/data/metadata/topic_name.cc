@@ -30,20 +30,16 @@ absl::Status CheckTopicName(std::string_view name) {
     return MakeError(v1::INVALID_TOPIC, "a topic's name is empty; give it 1 to 249 characters");
   }
   if (name.size() > kMaxTopicNameLength) {
-    return MakeError(v1::INVALID_TOPIC,
-                     absl::StrCat("topic name ", Shown(name), " has ", name.size(),
-                                  " characters; at most ", kMaxTopicNameLength, " are allowed"));
+    return MakeError(v1::INVALID_TOPIC, "topic name ", Shown(name), " has ", name.size(),
+                     " characters; at most ", kMaxTopicNameLength, " are allowed");
   }
   if (name == "." || name == "..") {
-    return MakeError(v1::INVALID_TOPIC,
-                     absl::StrCat("topic name ", Shown(name),
-                                  " is reserved by the file system; choose another name"));
+    return MakeError(v1::INVALID_TOPIC, "topic name ", Shown(name),
+                     " is reserved by the file system; choose another name");
   }
   if (!std::all_of(name.begin(), name.end(), IsAllowed)) {
-    return MakeError(
-        v1::INVALID_TOPIC,
-        absl::StrCat("topic name ", Shown(name),
-                     " has an invalid character; use ASCII letters, digits, '.', '_' and '-'"));
+    return MakeError(v1::INVALID_TOPIC, "topic name ", Shown(name),
+                     " has an invalid character; use ASCII letters, digits, '.', '_' and '-'");
   }
   return absl::OkStatus();
 }

@@ -50,7 +50,7 @@ class BatchBuilder {
 
   BatchHeader header_;
   const Compression codec_;
-  // Not a std::string, because that would first fill the memory with zeros.
+  // The buffer of the batch. A std::string would be slower, because it fills new memory with zeros.
   std::shared_ptr<char[]> bytes_;
   size_t size_ = kBatchHeaderBytes;
   size_t capacity_ = 0;

@@ -26,8 +26,7 @@ constexpr uint16_t kLogAppendTimeAttribute = 0x08;
 constexpr uint16_t kProducerAttributes = 0x7F;
 
 absl::Status Corrupt(const std::string& what) {
-  return MakeError(v1::CORRUPT_MESSAGE,
-                   absl::StrCat("this is not a valid record batch of format v2: ", what));
+  return MakeError(v1::CORRUPT_MESSAGE, "this is not a valid record batch of format v2: ", what);
 }
 
 absl::Status CheckOffsets(const BatchHeader& header) {
@@ -102,10 +101,9 @@ absl::Status CheckKeys(const RecordSummary& records, const BatchHeader& header,
           ? "the record has no key"
           : absl::StrCat("record ", *records.first_without_key + 1, " of ", header.count,
                          " in the batch has no key. The batch was not stored");
-  return MakeError(
-      v1::INVALID_RECORD,
-      absl::StrCat("topic \"", std::string(limits.topic), "\" is compacted, but ", what,
-                   ". Give every record a key, or use a topic with cleanup.policy=delete"));
+  return MakeError(v1::INVALID_RECORD, "topic \"", std::string(limits.topic),
+                   "\" is compacted, but ", what,
+                   ". Give every record a key, or use a topic with cleanup.policy=delete");
 }
 
 absl::Status CheckTimestamps(const RecordSummary& records, const ProduceLimits& limits) {
@@ -187,7 +185,7 @@ absl::StatusOr<BatchHeader> CheckBatch(const Buffer& batch) {
 absl::StatusOr<std::vector<PlacedBatch>> CheckBatchRun(const Buffer& run) {
   std::vector<PlacedBatch> batches;
   const auto refuse = [](size_t position, const std::string& why) {
-    return MakeError(v1::CORRUPT_MESSAGE, absl::StrCat("at byte ", position, ": ", why));
+    return MakeError(v1::CORRUPT_MESSAGE, "at byte ", position, ": ", why);
   };
   for (size_t at = 0; at < run.size();) {
     const auto header = ParseBatchHeader(run, at);
@@ -213,21 +211,18 @@ absl::StatusOr<std::vector<PlacedBatch>> CheckBatchRun(const Buffer& run) {
 absl::Status CheckCodec(const BatchHeader& header) {
   const auto codec = header.compression();
   if (!codec) {
-    return MakeError(v1::UNSUPPORTED_COMPRESSION_TYPE,
-                     absl::StrCat("compression ", header.attributes & 0x07,
-                                  " is not a known codec; use none, gzip, snappy, lz4 or zstd"));
+    return MakeError(v1::UNSUPPORTED_COMPRESSION_TYPE, "compression ", header.attributes & 0x07,
+                     " is not a known codec; use none, gzip, snappy, lz4 or zstd");
   }
   return absl::OkStatus();
 }
 
 absl::StatusOr<ProducedBatch> CheckProduced(const Buffer& batch, const ProduceLimits& limits) {
   if (batch.size() > limits.max_batch_bytes) {
-    return MakeError(
-        v1::MESSAGE_TOO_LARGE,
-        absl::StrCat("the batch has ", batch.size(), " bytes; max.message.bytes is ",
-                     limits.max_batch_bytes,
+    return MakeError(v1::MESSAGE_TOO_LARGE, "the batch has ", batch.size(),
+                     " bytes; max.message.bytes is ", limits.max_batch_bytes,
                      "; send smaller records or batches, or raise the topic's "
-                     "limit ('conclave topic alter TOPIC --set max.message.bytes=N')"));
+                     "limit ('conclave topic alter TOPIC --set max.message.bytes=N')");
   }
   ASSIGN_OR_RETURN(const auto header, CheckBatch(batch));
   RETURN_IF_ERROR(CheckCodec(header));

@@ -23,7 +23,8 @@ namespace conclave {
 // that max.message.bytes can have. Leaders refuse larger batches, and readers do not decompress
 // them.
 inline constexpr size_t kMaxUnpackedBytes = size_t{256} << 20;
-// The most headers that a record may have. A header of two bytes takes 40 or more in a reader.
+// The most headers that a record may have. This limits memory use: a header of 2 encoded bytes
+// needs at least 40 bytes after decoding.
 inline constexpr int32_t kMaxRecordHeaders = 100'000;
 
 // Checks that the magic byte, the length, the offsets and the record count of a header are valid
@@ -53,7 +54,8 @@ struct ProduceLimits {
   WallTime now;
   std::optional<Duration> timestamp_after_max;
   std::optional<Duration> timestamp_before_max;
-  // True if all records get `now` as their timestamp (KIP-32). The two limits then do not apply.
+  // True if all records get `now` as their timestamp (KIP-32). The timestamp limits then do not
+  // apply.
   bool log_append_time = false;
   // True if the topic is compacted.
   bool requires_keys = false;

@@ -5,7 +5,6 @@
 #include <string_view>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/executor/mutex.h"
@@ -89,12 +88,10 @@ absl::StatusOr<std::optional<Buffer>> FilterBatch(
       Compress(*header.compression(), std::string_view(kept).substr(kBatchHeaderBytes), packed);
   if (!status.ok()) return status;
   if (packed.size() > kMaxBatchBytes) {
-    return MakeError(
-        v1::MESSAGE_TOO_LARGE,
-        absl::StrCat("the batch at offset ", header.base_offset.value(), " would grow from ",
-                     batch.size(), " to ", packed.size(),
+    return MakeError(v1::MESSAGE_TOO_LARGE, "the batch at offset ", header.base_offset.value(),
+                     " would grow from ", batch.size(), " to ", packed.size(),
                      " bytes, because its producer compressed it better than the broker can. "
-                     "Send the latest values of its keys again, in smaller batches"));
+                     "Send the latest values of its keys again, in smaller batches");
   }
   return FinishBatch(header, std::move(packed));
 }
@@ -109,10 +106,9 @@ absl::StatusOr<Buffer> RecompressBatch(const Buffer& batch, Compression codec,
   std::string packed(kBatchHeaderBytes, '\0');
   RETURN_IF_ERROR(Compress(codec, reader.unread_bytes(), packed, level));
   if (packed.size() > max_bytes) {
-    return MakeError(
-        v1::MESSAGE_TOO_LARGE,
-        absl::StrCat("with the topic's compression.type, the batch would have ", packed.size(),
-                     " bytes, but max.message.bytes is ", max_bytes, ". Send smaller batches"));
+    return MakeError(v1::MESSAGE_TOO_LARGE,
+                     "with the topic's compression.type, the batch would have ", packed.size(),
+                     " bytes, but max.message.bytes is ", max_bytes, ". Send smaller batches");
   }
   // The codec has reserved room for the worst case, and the log may keep the batch in memory.
   packed.shrink_to_fit();

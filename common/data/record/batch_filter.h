@@ -13,8 +13,8 @@
 
 // Functions that remove records from stored batches, for compaction. A batch keeps its range of
 // offsets, so a compacted log has no gaps between its batches. An *empty batch* has no records and
-// only covers offsets. All functions are thread-safe. Callbacks get records as after
-// BatchReader::IgnoreExcessHeaders(), and must not call these functions.
+// only covers offsets. All functions are thread-safe. Records with too many headers reach the
+// callbacks without headers. Callbacks must not call these functions.
 namespace conclave {
 
 // Calls `visit` with each record of a batch. Returns the errors of BatchReader.
@@ -27,9 +27,8 @@ absl::Status VisitRecords(const Buffer& batch, const std::function<void(const Re
 absl::StatusOr<std::optional<Buffer>> FilterBatch(
     const Buffer& batch, const std::function<bool(const RecordView&)>& keep);
 
-// Returns a checked batch with the same records in another codec. Returns MESSAGE_TOO_LARGE if the
-// result has more than `max_bytes`. A compressed batch with more than 8 MiB of records stays as it
-// is.
+// Recompresses a validated batch with `codec`. Returns MESSAGE_TOO_LARGE if the result has more
+// than `max_bytes`. A compressed batch with more than 8 MiB of records stays as it is.
 absl::StatusOr<Buffer> RecompressBatch(const Buffer& batch, Compression codec,
                                        std::optional<int> level, size_t max_bytes);
 
@@ -37,8 +36,8 @@ absl::StatusOr<Buffer> RecompressBatch(const Buffer& batch, Compression codec,
 // `header`. Kafka's log cleaner writes the same form.
 Buffer EmptyBatch(BatchHeader header);
 
-// If the first of `batches` is empty and contains `from`, shortens it so that it begins at `from`.
-// Otherwise returns `batches` unchanged.
+// Trims the offset range of the first batch so that it begins at `from`. Does so only if that batch
+// has no records and its range contains `from`.
 Buffer CutEmptyBatch(Buffer batches, Offset from);
 
 }  // namespace conclave

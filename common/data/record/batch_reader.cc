@@ -63,24 +63,20 @@ absl::StatusOr<BatchReader> BatchReader::Open(const Buffer& batch, size_t max_un
   if (!header) return MakeError(v1::CORRUPT_MESSAGE, "the bytes end within a batch's header");
   RETURN_IF_ERROR(CheckBatchHeader(*header));
   if (header->size_bytes() != static_cast<int64_t>(batch.size())) {
-    return MakeError(
-        v1::CORRUPT_MESSAGE,
-        absl::StrCat("the batch at offset ", header->base_offset.value(), " has ",
-                     header->size_bytes(), " bytes, but ", batch.size(), " were given"));
+    return MakeError(v1::CORRUPT_MESSAGE, "the batch at offset ", header->base_offset.value(),
+                     " has ", header->size_bytes(), " bytes, but ", batch.size(), " were given");
   }
   if (absl::Status status = CheckCodec(*header); !status.ok()) {
-    return MakeError(ErrorCodeOf(status),
-                     absl::StrCat("the batch at offset ", header->base_offset.value(), ": ",
-                                  std::string(status.message())));
+    return MakeError(ErrorCodeOf(status), "the batch at offset ", header->base_offset.value(), ": ",
+                     std::string(status.message()));
   }
   BatchReader reader;
   reader.header_ = *header;
   auto records = Records(batch, *header->compression(), max_unpacked_bytes);
   if (ErrorCodeOf(records.status()) == v1::MESSAGE_TOO_LARGE) {
-    return MakeError(v1::MESSAGE_TOO_LARGE,
-                     absl::StrCat("the batch at offsets ", header->base_offset.value(), " to ",
-                                  header->last_offset().value(), " is too large to be read: ",
-                                  std::string(records.status().message())));
+    return MakeError(v1::MESSAGE_TOO_LARGE, "the batch at offsets ", header->base_offset.value(),
+                     " to ", header->last_offset().value(),
+                     " is too large to be read: ", std::string(records.status().message()));
   }
   if (ErrorCodeOf(records.status()) == v1::OUT_OF_RESOURCES) return records.status();
   if (!records.ok()) return reader.Malformed(std::string(records.status().message()));
@@ -90,13 +86,11 @@ absl::StatusOr<BatchReader> BatchReader::Open(const Buffer& batch, size_t max_un
 }
 
 absl::Status BatchReader::Malformed(const std::string& what) {
-  failed_ =
-      MakeError(v1::INVALID_RECORD,
-                absl::StrCat("the batch at offsets ", header_.base_offset.value(), " to ",
-                             header_.last_offset().value(),
-                             " has malformed records, which its producer sent that way: ", what,
-                             ". The rest of the batch cannot be read; continue at offset ",
-                             header_.next_offset().value()));
+  failed_ = MakeError(v1::INVALID_RECORD, "the batch at offsets ", header_.base_offset.value(),
+                      " to ", header_.last_offset().value(),
+                      " has malformed records, which its producer sent that way: ", what,
+                      ". The rest of the batch cannot be read; continue at offset ",
+                      header_.next_offset().value());
   return failed_;
 }
 

@@ -39,8 +39,8 @@ class BatchReader {
   // Returns the decompressed bytes of the records that Next() has not returned yet.
   std::string_view unread_bytes() const { return rest_; }
 
-  // A record with more than kMaxRecordHeaders headers counts as malformed. Version 0.2.0 has stored
-  // such records. After this call, Next() returns them without their headers.
+  // Makes Next() drop the headers of a record that has more than kMaxRecordHeaders, instead of
+  // failing. Version 0.2.0 has stored such records.
   void IgnoreExcessHeaders() { ignores_excess_headers_ = true; }
 
   // Reads the next record into `record` and returns true. Returns false after the last record.

@@ -9,7 +9,6 @@
 #include <memory>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/record/batch_check.h"
@@ -24,8 +23,8 @@ constexpr int kZstdLevel = 3;
 constexpr size_t kGrowBytes = 64 * 1024;
 
 absl::Status Unsupported(Compression codec) {
-  return MakeError(v1::UNSUPPORTED_COMPRESSION_TYPE,
-                   absl::StrCat("there is no codec with the number ", static_cast<int>(codec)));
+  return MakeError(v1::UNSUPPORTED_COMPRESSION_TYPE, "there is no codec with the number ",
+                   static_cast<int>(codec));
 }
 
 absl::Status CompressLz4(std::string_view bytes, std::string& out, int level) {
@@ -40,8 +39,7 @@ absl::Status CompressLz4(std::string_view bytes, std::string& out, int level) {
   const size_t size =
       LZ4F_compressFrame(out.data() + start, bound, bytes.data(), bytes.size(), &preferences);
   if (LZ4F_isError(size) != 0) {
-    return MakeError(v1::UNKNOWN_SERVER_ERROR,
-                     absl::StrCat("lz4 could not compress: ", LZ4F_getErrorName(size)));
+    return MakeError(v1::UNKNOWN_SERVER_ERROR, "lz4 could not compress: ", LZ4F_getErrorName(size));
   }
   out.resize(start + size);
   return absl::OkStatus();
@@ -54,7 +52,7 @@ absl::Status CompressZstd(std::string_view bytes, std::string& out, int level) {
   const size_t size = ZSTD_compress(out.data() + start, bound, bytes.data(), bytes.size(), level);
   if (ZSTD_isError(size) != 0) {
     return MakeError(v1::UNKNOWN_SERVER_ERROR,
-                     absl::StrCat("zstd could not compress: ", ZSTD_getErrorName(size)));
+                     "zstd could not compress: ", ZSTD_getErrorName(size));
   }
   out.resize(start + size);
   return absl::OkStatus();
@@ -191,13 +189,12 @@ absl::StatusOr<std::unique_ptr<Decompressor>> Decompressor::Create(Compression c
 }
 
 absl::Status MalformedData(Compression codec, const std::string& why) {
-  return MakeError(v1::INVALID_RECORD,
-                   absl::StrCat("its ", CompressionName(codec), " data is malformed: ", why));
+  return MakeError(v1::INVALID_RECORD, "its ", CompressionName(codec), " data is malformed: ", why);
 }
 
 absl::Status NoMemoryFor(Compression codec) {
-  return MakeError(v1::OUT_OF_RESOURCES, absl::StrCat("not enough memory to decompress ",
-                                                      CompressionName(codec), " data"));
+  return MakeError(v1::OUT_OF_RESOURCES, "not enough memory to decompress ", CompressionName(codec),
+                   " data");
 }
 
 absl::Status IncompleteFrame(Compression codec) {
@@ -205,9 +202,8 @@ absl::Status IncompleteFrame(Compression codec) {
 }
 
 absl::Status DecompressesToTooMuch(Compression codec, size_t limit) {
-  return MakeError(v1::MESSAGE_TOO_LARGE,
-                   absl::StrCat("its ", CompressionName(codec), " data decompresses to more than ",
-                                limit, " bytes"));
+  return MakeError(v1::MESSAGE_TOO_LARGE, "its ", CompressionName(codec),
+                   " data decompresses to more than ", limit, " bytes");
 }
 
 absl::StatusOr<std::string> Decompress(Compression codec, std::string_view bytes, size_t limit) {

@@ -29,8 +29,9 @@ absl::StatusOr<std::string> Decompress(Compression codec, std::string_view bytes
 // thread-safe.
 class Decompressor {
  public:
-  // Returns UNSUPPORTED_COMPRESSION_TYPE for kNone, and OUT_OF_RESOURCES if there is not enough
-  // memory. Snappy decompresses whole blocks, and refuses those of more than `limit` bytes.
+  // Creates a decompressor for `codec`. Returns UNSUPPORTED_COMPRESSION_TYPE for kNone, and
+  // OUT_OF_RESOURCES if there is not enough memory. Snappy decompresses whole blocks, and refuses
+  // those of more than `limit` bytes.
   static absl::StatusOr<std::unique_ptr<Decompressor>> Create(Compression codec, size_t limit);
   virtual ~Decompressor() = default;
 
@@ -53,7 +54,7 @@ absl::Status MalformedData(Compression codec, const std::string& why);
 // The error for a codec that cannot allocate its memory.
 absl::Status NoMemoryFor(Compression codec);
 
-// The error for input that ends although at_frame_end() is false.
+// The error for compressed input that ends in the middle of a frame.
 absl::Status IncompleteFrame(Compression codec);
 
 // The error for records that decompress to more than `limit` bytes.

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <limits>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 
 namespace conclave {
@@ -38,8 +37,7 @@ absl::Status CompressGzip(std::string_view bytes, std::string& out, int level) {
     deflateEnd(&stream);
   }
   if (result == Z_STREAM_END) return absl::OkStatus();
-  return MakeError(v1::UNKNOWN_SERVER_ERROR,
-                   absl::StrCat("gzip could not compress: ", zError(result)));
+  return MakeError(v1::UNKNOWN_SERVER_ERROR, "gzip could not compress: ", zError(result));
 }
 
 GzipDecompressor::GzipDecompressor() : ready_(inflateInit2(&stream_, kWindowBits) == Z_OK) {}

@@ -280,10 +280,8 @@ const char* CheckNext(RecordBytes& bytes, int32_t index, int64_t base_timestamp_
 }
 
 absl::Status Malformed(const std::string& what) {
-  return MakeError(
-      v1::INVALID_RECORD,
-      absl::StrCat("the records of the batch are malformed: ", what,
-                   ". The batch was not stored. Check the client library of the producer"));
+  return MakeError(v1::INVALID_RECORD, "the records of the batch are malformed: ", what,
+                   ". The batch was not stored. Check the client library of the producer");
 }
 
 }  // namespace

@@ -2,7 +2,6 @@
 
 #include <string>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/bytes/utf8.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
@@ -22,8 +21,8 @@ absl::StatusOr<Buffer> BatchFromRecords(
   for (const v1::Record& record : records) {
     view.timestamp_ms = record.has_timestamp_ms() ? record.timestamp_ms() : now.unix_millis();
     if (view.timestamp_ms < kNoTimestamp) {
-      return MakeError(v1::INVALID_TIMESTAMP, absl::StrCat("timestamp_ms is ", view.timestamp_ms,
-                                                           "; it counts milliseconds since 1970"));
+      return MakeError(v1::INVALID_TIMESTAMP, "timestamp_ms is ", view.timestamp_ms,
+                       "; it counts milliseconds since 1970");
     }
     view.key.reset();
     if (record.has_key()) view.key = record.key();

@@ -52,13 +52,13 @@ struct AppendedRecords {
   size_t bytes = 0;
   // The size of the batch after decompression; max_unpacked_bytes if the batch cannot be opened.
   size_t unpacked_bytes = 0;
-  // The status that AppendRecords() would return. MESSAGE_TOO_LARGE means that the batch exceeds
+  // The error from reading the batch, or OK. MESSAGE_TOO_LARGE means that the batch exceeds
   // max_unpacked_bytes; no record was appended.
   absl::Status status;
 };
 
-// Appends records like AppendRecords(), but stops before the first record that exceeds the limits.
-// A transaction marker has no records for clients.
+// Appends the records of a batch from offset `from` to `out`, and stops before the first record
+// that exceeds `limits`. Appends nothing for a transaction marker.
 AppendedRecords AppendRecordsWithin(const RecordLimits& limits, const Buffer& batch, Offset from,
                                     google::protobuf::RepeatedPtrField<v1::Record>& out);
 

@@ -19,7 +19,7 @@ struct HeaderView {
   friend bool operator==(const HeaderView&, const HeaderView&) = default;
 };
 
-// A record that refers to memory of somebody else, such as a batch.
+// A record that does not own its bytes. It usually points into a batch.
 struct RecordView {
   // BatchReader sets this offset. BatchBuilder ignores it and numbers the records itself.
   Offset offset;

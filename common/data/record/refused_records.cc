@@ -7,7 +7,6 @@
 #include <utility>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/data/record/batch_builder.h"
 #include "common/data/record/batch_header.h"
@@ -48,25 +47,22 @@ std::optional<Reason> ReasonOf(const RecordView& record, Compression codec,
 }
 
 absl::Status WrongTime(const char* side, const char* setting, Duration limit) {
-  return MakeError(v1::INVALID_TIMESTAMP,
-                   absl::StrCat("the record's timestamp is too far ", side, " the broker's clock; ",
-                                setting, " is ", limit.milliseconds(),
-                                ". Check the clocks, and that the timestamps are in milliseconds"));
+  return MakeError(v1::INVALID_TIMESTAMP, "the record's timestamp is too far ", side,
+                   " the broker's clock; ", setting, " is ", limit.milliseconds(),
+                   ". Check the clocks, and that the timestamps are in milliseconds");
 }
 
 absl::Status ErrorOf(Reason reason, const ProduceLimits& limits) {
   switch (reason) {
     case Reason::kTooLarge:
-      return MakeError(
-          v1::MESSAGE_TOO_LARGE,
-          absl::StrCat("the record is too large; max.message.bytes is ", limits.max_batch_bytes,
+      return MakeError(v1::MESSAGE_TOO_LARGE, "the record is too large; max.message.bytes is ",
+                       limits.max_batch_bytes,
                        "; send smaller records, or raise the topic's limit ('conclave topic alter "
-                       "TOPIC --set max.message.bytes=N')"));
+                       "TOPIC --set max.message.bytes=N')");
     case Reason::kNoKey:
-      return MakeError(v1::INVALID_RECORD,
-                       absl::StrCat("topic \"", std::string(limits.topic),
-                                    "\" is compacted, but the record has no key. Give every record "
-                                    "a key, or use a topic with cleanup.policy=delete"));
+      return MakeError(v1::INVALID_RECORD, "topic \"", std::string(limits.topic),
+                       "\" is compacted, but the record has no key. Give every record "
+                       "a key, or use a topic with cleanup.policy=delete");
     case Reason::kTooNew:
       return WrongTime("ahead of", "message.timestamp.after.max.ms", *limits.timestamp_after_max);
     case Reason::kTooOld:

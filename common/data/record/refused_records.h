@@ -17,9 +17,9 @@ namespace conclave {
 void AddRefusedRecords(const Buffer& batch, const ProduceLimits& limits, const absl::Status& error,
                        v1::ProducePartitionResult& result);
 
-// Returns the records of `batch` that AddRefusedRecords() has not added to `result`, in their
-// order, as batches of at most `max_batch_bytes`. `error` is the one that AddRefusedRecords() got.
-// Returns no batch if the error concerns all records, or if the batch has sequence numbers.
+// Builds new batches of at most `max_batch_bytes` from the valid records of a refused batch, in
+// order. `error` and `result` must be those of the call to AddRefusedRecords(). Returns no batch if
+// the error concerns all records, or if the batch has sequence numbers.
 std::vector<Buffer> AcceptableBatches(const Buffer& batch, size_t max_batch_bytes,
                                       const absl::Status& error,
                                       const v1::ProducePartitionResult& result);

@@ -12,8 +12,8 @@
 
 namespace conclave {
 
-// The id of a transactional producer names the partition of __transaction_state that knows the
-// producer, because batches lack the transactional id.
+// The high bits of a transactional producer's id hold its partition of __transaction_state. Batches
+// have no transactional id, so a leader needs these bits to find the coordinator.
 inline constexpr int kCoordinatorPartitionShift = 56;
 
 inline bool IsTransactionalProducer(ProducerId id) {
@@ -24,19 +24,21 @@ inline int32_t CoordinatorPartitionOf(ProducerId id) {
                               kCoordinatorPartitionShift);
 }
 
-// Version 0.2.0 could give one producer id to several transactional ids (docs/decisions/0059). Its
-// ids are called *legacy* ids. They lack this bit, which the ids of all later versions have.
+// This bit is set in all transactional producer ids that were assigned after version 0.2.0. Ids
+// without it are *legacy* ids, which several transactional ids may share (docs/decisions/0059).
 inline constexpr int kUniqueProducerIdBit = 31;
 
 inline bool IsLegacyProducer(ProducerId id) {
   return IsTransactionalProducer(id) && ((id.value() >> kUniqueProducerIdBit) & 1) == 0;
 }
 
-// The coordinator numbers the transactions of each producer, modulo this value. The numbers tell a
-// late message from a new one, even if the producer keeps its epoch.
+// The coordinator numbers the transactions of each producer, modulo this value. The numbers
+// distinguish a delayed message of an earlier transaction from a current message, even if the
+// producer keeps its epoch.
 inline constexpr int32_t kTransactionNumbers = 1 << 30;
 
-// Returns true if `number` is `last` or one of the million numbers before it.
+// Compares two transaction numbers, which wrap around. Returns true if `number` equals `last`, or
+// is less than 2^20 steps before it.
 inline bool IsAtOrBefore(int32_t number, int32_t last) {
   return ((int64_t{last} - number) & (kTransactionNumbers - 1)) < (1 << 20);
 }
@@ -52,7 +54,7 @@ struct TransactionMarker {
 };
 
 // Returns the control batch for a marker, in Kafka's format. Its base sequence, which clients
-// ignore, has the number and the outcome. A broker therefore needs only the header.
+// ignore, encodes the transaction number and the outcome. A broker therefore needs only the header.
 Buffer MarkerBatch(const TransactionMarker& marker, LeaderEpoch coordinator_epoch, WallTime now);
 // Returns nullopt if the batch is not a marker.
 std::optional<TransactionMarker> MarkerOf(const BatchHeader& header);

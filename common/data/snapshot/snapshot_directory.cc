@@ -57,8 +57,8 @@ absl::StatusOr<SnapshotDirectory::Contents> SnapshotDirectory::Read() const {
       contents.damaged.push_back({path, snapshot.status()});
     } else if (name != NameOf(snapshot->index, snapshot->term)) {
       contents.damaged.push_back(
-          {path, MakeError(v1::CORRUPT_MESSAGE,
-                           absl::StrCat(path, " contains another snapshot than its name says"))});
+          {path,
+           MakeError(v1::CORRUPT_MESSAGE, path, " contains another snapshot than its name says")});
     } else {
       contents.newest = *std::move(snapshot);
     }

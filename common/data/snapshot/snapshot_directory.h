@@ -61,7 +61,7 @@ class SnapshotDirectory {
   FileSystem& fs_;
   const std::string path_;
   Mutex mutex_;
-  // True once the name of the directory itself is known to be durable.
+  // True once the snapshot directory exists and its entry in the parent directory is synced.
   bool is_created_ ABSL_GUARDED_BY(mutex_) = false;
 };
 

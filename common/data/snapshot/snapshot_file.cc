@@ -7,7 +7,6 @@
 #include <utility>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/bytes/crc32c.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
@@ -43,8 +42,8 @@ absl::StatusOr<std::vector<std::string_view>> SplitChunks(std::string_view file)
   uint32_t checksum = 0;
   for (std::string_view rest = file; !rest.empty();) {
     const auto damaged = [&](const char* how) {
-      return MakeError(v1::CORRUPT_MESSAGE,
-                       absl::StrCat("the chunk at byte ", file.size() - rest.size(), " ", how));
+      return MakeError(v1::CORRUPT_MESSAGE, "the chunk at byte ", file.size() - rest.size(), " ",
+                       how);
     };
     if (rest.size() < 2 * kNumberBytes) return damaged("is incomplete");
     const size_t length = LoadBigEndian<uint32_t>(rest.data());
@@ -102,8 +101,8 @@ absl::StatusOr<SnapshotFile> ReadSnapshotFile(FileSystem& fs, const std::string&
   ASSIGN_OR_RETURN(const auto bytes, ReadWholeFile(fs, path, kMaxFileBytes));
   auto snapshot = DecodeSnapshotFile(bytes);
   if (snapshot.ok()) return snapshot;
-  return MakeError(ErrorCodeOf(snapshot.status()),
-                   absl::StrCat(path, " is not a valid snapshot: ", snapshot.status().message()));
+  return MakeError(ErrorCodeOf(snapshot.status()), path,
+                   " is not a valid snapshot: ", snapshot.status().message());
 }
 
 }  // namespace conclave

@@ -25,8 +25,8 @@ struct SnapshotFile {
 // Returns the bytes of the file: a sequence of chunks, each with a checksum.
 std::string EncodeSnapshotFile(const SnapshotFile& snapshot);
 
-// Returns CORRUPT_MESSAGE with the place if a byte is wrong, missing or superfluous. Returns
-// UNSUPPORTED_VERSION if the file has another format.
+// Parses a snapshot file. Returns CORRUPT_MESSAGE with the position if a byte is wrong, missing or
+// superfluous. Returns UNSUPPORTED_VERSION if the file has another format.
 absl::StatusOr<SnapshotFile> DecodeSnapshotFile(std::string_view bytes);
 
 // Reads and decodes a file. Errors contain the path.

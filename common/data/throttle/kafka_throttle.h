@@ -20,18 +20,21 @@ class KafkaThrottle {
   // Use this object only until `metadata` changes.
   explicit KafkaThrottle(const MetadataContents& metadata) : metadata_(metadata) {}
 
-  // Returns the limit for the copy that the broker `receiver` makes of a moving partition.
+  // Returns the rate limit at which the broker `receiver` may replicate a moving partition.
   uint64_t LimitOfCopy(const PartitionId& id, const Partition& moving, BrokerId receiver);
-  // Returns the lowest limit of all unfinished copies of a moving partition.
+  // Returns the lowest rate limit among the new replicas of a moving partition that are still
+  // catching up.
   uint64_t LowestLimit(const PartitionId& id, const Partition& moving);
 
  private:
   uint64_t RateOfBroker(BrokerId broker, const std::string& key) const;
-  // `side` is "leader" or "follower".
+  // Returns the throttle rate of one replica, in bytes per second. `side` is "leader" or
+  // "follower".
   uint64_t RateOfReplica(const PartitionId& id, BrokerId broker, const std::string& side);
 
   const MetadataContents& metadata_;
-  // The entries of the lists, by topic and side. A list can be long, so it is parsed only once.
+  // The entries of the throttled replica lists, by topic and side ("leader" or "follower"). A list
+  // can be long, so it is parsed only once.
   std::map<std::pair<TopicId, std::string>, std::set<std::string>> lists_;
 };
 

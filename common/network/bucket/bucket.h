@@ -20,7 +20,7 @@ namespace conclave::bucket {
 // a dot. Such a key needs no escaping, and cannot lead out of a directory.
 bool IsValidKey(std::string_view key);
 
-// Without a range, a bucket returns only objects up to this size.
+// The size limit for reading a whole object. Larger objects must be read in byte ranges.
 inline constexpr size_t kMaxWholeObjectBytes = size_t{256} << 20;
 
 struct ByteRange {
@@ -33,7 +33,8 @@ struct BucketRequest {
   enum class Kind {
     // Stores the body durably. Readers see either all of it or nothing.
     kPut,
-    // Like kPut, but fails with Failure::kAlreadyExists if the object exists.
+    // Stores the body only if the object does not exist. Otherwise fails with
+    // Failure::kAlreadyExists.
     kPutIfAbsent,
     // Returns the object or its range. Fails with Failure::kDamaged if the object ends too early.
     kGet,
@@ -54,7 +55,7 @@ struct BucketRequest {
 
 // Returns the request in words for an error message, such as "read owners/1".
 std::string Describe(const BucketRequest& request);
-// Returns how long a store may need for the request. It is longer for many bytes.
+// Returns the timeout for the request. It grows with the number of bytes to transfer.
 Duration TimeLimitOf(const BucketRequest& request);
 
 struct ObjectInfo {
@@ -68,7 +69,8 @@ struct BucketResponse {
   Buffer body = {};
   // The objects are sorted by their keys. Objects whose keys are not valid are left out.
   std::vector<ObjectInfo> objects = {};
-  // Empty if this is the last page. A page may have no objects although another one follows.
+  // The continuation token of a listing; empty on the last page. A page may have no objects even if
+  // more pages follow.
   std::string next_page = {};
 };
 

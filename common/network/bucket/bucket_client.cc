@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/base/bytes/printable.h"
 #include "common/base/error/coroutine_macros.h"
+#include "common/base/random/backoff.h"
 #include "common/base/types/time.h"
 
 namespace conclave::bucket {
@@ -100,8 +101,7 @@ Future<BucketClient::Result> BucketClient::Try(const BucketRequest& request) {
 }
 
 Future<bool> BucketClient::Pause(int failed_attempts) {
-  const Duration longest =
-      std::min(kFirstPause * (int64_t{1} << std::min(failed_attempts - 1, 10)), kLongestPause);
+  const Duration longest = Backoff(kFirstPause, kLongestPause).After(failed_attempts);
   // The random part keeps the requests that have failed together from returning together.
   const Duration pause =
       Duration::Nanoseconds(random_.Between(longest.nanoseconds() / 2, longest.nanoseconds()));

@@ -26,20 +26,20 @@ namespace conclave::bucket {
 // requests, and repeats a request after a temporary failure. Use separate clients for uploads,
 // reads and deletions, so that they do not wait for each other.
 //
-// Destroying a future cancels its request, unless the bucket has it already. All errors come from
-// BucketError(). After an error, a put or a deletion may still take effect.
+// Destroying a future cancels its request, unless the request has already been sent. All errors
+// come from BucketError(). After an error, a put or a deletion may still take effect.
 //
 // Not thread-safe; use it on `executor`. It must outlive its futures.
 class BucketClient {
  public:
   struct Options {
     size_t max_running = 16;
-    // How often the client tries a request. The first pause has about 0.1 s, and each further one
-    // is twice as long, up to 6 s.
+    // The maximum number of attempts for a request. The backoff starts at about 0.1 s, and doubles
+    // up to 6 s.
     int attempts = 6;
   };
 
-  // Each attempt counts as a request.
+  // Statistics of the requests to the bucket. Each retry counts as a separate request.
   struct Counters {
     std::map<BucketRequest::Kind, uint64_t> requests;
     std::map<Failure, uint64_t> failures;
@@ -51,8 +51,9 @@ class BucketClient {
   BucketClient(Bucket& bucket, Executor& executor, Random random, Options options)
       : bucket_(bucket), executor_(executor), random_(random), options_(options) {}
 
-  // BucketRequest::Kind explains these requests. PutIfAbsent() may also fail with
-  // Failure::kAlreadyExists because of its own earlier attempt.
+  // These methods write, read, list and delete objects; see BucketRequest::Kind. PutIfAbsent() may
+  // also fail with Failure::kAlreadyExists if an earlier attempt stored the object but its response
+  // was lost.
   Future<absl::Status> Put(std::string key, Buffer body);
   Future<absl::Status> PutIfAbsent(std::string key, Buffer body);
   Future<absl::StatusOr<Buffer>> Get(std::string key,
@@ -86,7 +87,7 @@ class BucketClient {
   Future<bool> Pause(int failed_attempts);
   void StartWaiting();
   void Count(const BucketRequest& request, const Result& result);
-  // Passes the result to the attempt, unless that has ended.
+  // Passes the result to the attempt, unless the attempt has ended.
   static void Finish(const std::weak_ptr<Attempt>& attempt, Result result);
 
   Bucket& bucket_;

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
-#include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "common/base/bytes/printable.h"
 #include "common/base/error/error.h"
@@ -128,9 +127,9 @@ absl::Status BucketUrl::CheckAllowed(const std::vector<std::string>& allowed) co
       return absl::OkStatus();
   }
   return MakeError(v1::POLICY_VIOLATION,
-                   absl::StrCat("the configuration file of this node does not allow a bucket at ",
-                                s3 ? s3->endpoint : directory,
-                                ". Add it to the setting bucket.allowed, and restart the node"));
+                   "the configuration file of this node does not allow a bucket at ",
+                   s3 ? s3->endpoint : directory,
+                   ". Add it to the setting bucket.allowed, and restart the node");
 }
 
 }  // namespace conclave::bucket

@@ -31,16 +31,17 @@ struct S3Address {
 //   s3://BUCKET/PREFIX?region=eu-west-1
 //   s3://BUCKET/PREFIX?endpoint=https://minio.example.com:9000
 struct BucketUrl {
-  // Returns INVALID_CONFIG with the reason. The error never repeats a login from `text`.
+  // Returns INVALID_CONFIG with the reason. The error never includes credentials from `text`.
   static absl::StatusOr<BucketUrl> Parse(std::string_view text);
 
   // Returns OK if a node may use this bucket. Each entry of `allowed` is a directory that may
-  // contain buckets, or the endpoint of a store. Otherwise an administrator of the cluster could
-  // make a node write anywhere on its machine, or send its credentials to any host. The error is
-  // POLICY_VIOLATION, and names the missing entry.
+  // contain buckets, or the endpoint of a store. Without this check, an administrator of the
+  // cluster could make a node write anywhere on its machine, or send its credentials to any host.
+  // The error is POLICY_VIOLATION, and names the missing entry.
   absl::Status CheckAllowed(const std::vector<std::string>& allowed) const;
 
-  // Exactly one of these is set. The directory is absolute, and has no slash at its end.
+  // Exactly one of `directory` and `s3` is set. The directory is absolute, and has no slash at its
+  // end.
   std::string directory = {};
   std::optional<S3Address> s3 = {};
 };

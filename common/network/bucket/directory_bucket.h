@@ -30,8 +30,8 @@ class DirectoryBucket : public Bucket {
   // Creates the directory and its marker, unless they exist. Blocks on disk I/O.
   static absl::Status Create(FileSystem& fs, const std::string& directory);
 
-  // `workers` run the requests in turn, and must stop before this object is destroyed. `fs` must
-  // outlive it. Different processes need different seeds for `random`.
+  // `workers` get the requests round-robin, and must stop before this object is destroyed. `fs`
+  // must outlive it. Different processes need different seeds for `random`.
   DirectoryBucket(FileSystem& fs, std::string directory, std::vector<Executor*> workers,
                   Random random);
 

@@ -26,8 +26,8 @@ std::string KeyOfClaim(OwnerNumber number) {
 
 absl::Status TakenOver(OwnerNumber by) {
   return MakeError(v1::POLICY_VIOLATION,
-                   absl::StrCat("a restored copy of this cluster has taken over the bucket (",
-                                KeyOfClaim(by), "). Only that copy may write to it"));
+                   "a restored copy of this cluster has taken over the bucket (", KeyOfClaim(by),
+                   "). Only that copy may write to it");
 }
 
 absl::StatusOr<Owner> ParseClaim(OwnerNumber number, const std::string& claim) {
@@ -74,17 +74,16 @@ Future<absl::Status> CheckOwner(BucketClient& client, Owner owner) {
   CO_ASSIGN_OR_RETURN(const std::optional<Owner> found, co_await FindOwner(client));
   if (found == owner) co_return absl::OkStatus();
   if (!found || found->number < owner.number) {
-    co_return MakeError(v1::POLICY_VIOLATION,
-                        absl::StrCat("the bucket lacks the object ", KeyOfClaim(owner.number),
-                                     ", which marks it as the bucket of this cluster. Check "
-                                     "whether somebody has emptied or replaced the bucket"));
+    co_return MakeError(v1::POLICY_VIOLATION, "the bucket lacks the object ",
+                        KeyOfClaim(owner.number),
+                        ", which marks it as the bucket of this cluster. Check "
+                        "whether somebody has emptied or replaced the bucket");
   }
   if (found->number > owner.number && found->cluster == owner.cluster)
     co_return TakenOver(found->number);
-  co_return MakeError(v1::POLICY_VIOLATION,
-                      absl::StrCat("the bucket belongs to the cluster ", found->cluster.ToString(),
-                                   " with the quorum ", found->quorum.ToString(),
-                                   ". Give this cluster a prefix or a directory of its own"));
+  co_return MakeError(v1::POLICY_VIOLATION, "the bucket belongs to the cluster ",
+                      found->cluster.ToString(), " with the quorum ", found->quorum.ToString(),
+                      ". Give this cluster a prefix or a directory of its own");
 }
 
 Future<absl::Status> CheckNotReplaced(BucketClient& client, OwnerNumber number) {

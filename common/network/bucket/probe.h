@@ -9,9 +9,9 @@
 
 namespace conclave::bucket {
 
-// A cluster tests a bucket with these functions before it relies on it. One node writes a probe,
-// another one reads it, and the first one removes it. `name` identifies the probe, and must be a
-// valid key that has not been used before. `client` must outlive the futures.
+// A cluster tests a bucket with these functions before it relies on it. One node writes a test
+// object (the probe), a second node reads it, and the first node removes it. `name` identifies the
+// probe, and must be a valid key that has not been used before. `client` must outlive the futures.
 
 // Writes the probe, and checks that the store refuses to overwrite it with a conditional put.
 Future<absl::Status> WriteProbe(BucketClient& client, std::string name);

@@ -104,9 +104,8 @@ class BuiltinServices::Impl {
       constexpr size_t kMaxBytes = 64 << 10;
       Request request;
       if (message.size() > kMaxBytes || !ParseFromBuffer(message, &request)) {
-        return open.stream->Finish(
-            MakeError(v1::INVALID_REQUEST,
-                      absl::StrCat("the payload is not a valid request of ", name.substr(1))));
+        return open.stream->Finish(MakeError(
+            v1::INVALID_REQUEST, "the payload is not a valid request of ", name.substr(1)));
       }
       take(open, request);
     };

@@ -18,8 +18,9 @@ namespace conclave {
 // called.
 //
 // Reflection goes through ServerOptions::require_login. Health needs no login. If the listener
-// accepts only TLS, a client without a login gets one answer, and its request is not read: gRPC
-// would collect a message of any size before it checks the limit.
+// accepts only TLS, a client without a login gets one health response, and the server does not read
+// its request. Reading is unsafe because gRPC buffers a whole message before it checks the size
+// limit.
 class BuiltinServices {
  public:
   // `services` holds the full names of the server's own services.

@@ -34,22 +34,23 @@ struct Route {
   Kind kind = Kind::kPlain;
 };
 
-// Keeps the channels to each endpoint. After new certificates, new calls get new channels; open
-// calls keep theirs. With ClientSecurity::allows_plain_text, a failed call changes the kind of the
-// endpoint's channel for the next call. The channels to a host name are also replaced if the name
-// leads to no node or to the wrong one (docs/decisions/0063). Thread-safe.
+// Keeps the channels to each endpoint. After a certificate reload, new calls get new channels; open
+// calls keep theirs. With ClientSecurity::allows_plain_text, a failed call switches the endpoint
+// between TLS and plain text for the next call. The channels to a host name are also replaced if
+// the name leads to no node or to the wrong one (docs/decisions/0063). Thread-safe.
 class Channels {
  public:
   explicit Channels(ClientSecurity security) : security_(std::move(security)) {}
 
-  // See CallOptions::connection.
+  // Returns the channel for a call to `endpoint`. Each value of `connection` has its own channel.
   Route Get(const std::string& endpoint, int connection);
   // Adds the headers that identify the client.
   void AddHeaders(Route::Kind kind, grpc::ClientContext& context) const;
 
-  // Records that a call has ended with `error`, and returns the error for the caller.
+  // Handles the `error` of a failed call, and returns the error for the caller.
   absl::Status OnFailed(const std::string& endpoint, Route::Kind kind, absl::Status error);
-  // Like OnFailed(), for a call that has reached another node than CallOptions::node.
+  // Handles a call that has reached the wrong node: the host name will be resolved again. Returns
+  // the error for the caller.
   absl::Status OnWrongNode(const std::string& endpoint, const absl::Status& error);
   bool may_change_kind() const { return security_.tls != nullptr && security_.allows_plain_text; }
   // Returns true if the next call to the endpoint will use TLS.
@@ -58,7 +59,8 @@ class Channels {
  private:
   struct Routes {
     Route::Kind kind;
-    // By the number of the connection. A channel is created when a call needs it.
+    // The channels to the endpoint, by CallOptions::connection. A channel is created when a call
+    // needs it.
     std::map<int, std::shared_ptr<grpc::Channel>> channels = {};
     std::chrono::steady_clock::time_point created_at = std::chrono::steady_clock::now();
     // True if the next call must replace the channels, so that gRPC resolves the name again.

@@ -130,11 +130,11 @@ class AcceptedConnections {
 
  private:
   struct Unread {
-    Unread(ConnectionMemory& memory, const std::string& peer) : charge(memory, peer) {}
+    Unread(ConnectionMemoryLimiter& memory, const std::string& peer) : charge(memory, peer) {}
 
     size_t bytes = 0;
     // Counts the bytes, and the overhead of their pieces.
-    ConnectionMemory::Charge charge;
+    ConnectionMemoryLimiter::Charge charge;
   };
 
   GrpcLimits& limits_ = GrpcLimits::OfProcess();

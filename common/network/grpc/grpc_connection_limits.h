@@ -3,8 +3,8 @@
 
 namespace conclave {
 
-// Returns true if the loaded gRPC library has the functions that grpc_connection_limits.cc
-// replaces, and if the dynamic linker prefers the replacements.
+// Returns true if the hooks that limit gRPC connections are active. The hooks replace functions of
+// the gRPC library through the dynamic linker; see grpc_connection_limits.cc.
 bool AreGrpcConnectionsLimited();
 
 }  // namespace conclave

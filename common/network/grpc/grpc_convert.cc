@@ -92,9 +92,9 @@ absl::Status FromGrpcStatus(const grpc::Status& status, const std::string& where
   // A plain gRPC server answers a call to an unknown method this way. Conclave's own errors carry
   // details and were handled above.
   if (code == absl::StatusCode::kUnimplemented) {
-    return MakeError(v1::UNSUPPORTED_VERSION,
-                     absl::StrCat(reason, status.error_message().empty() ? "it" : "; it",
-                                  " is not a Conclave server, or has another version"));
+    return MakeError(v1::UNSUPPORTED_VERSION, reason,
+                     status.error_message().empty() ? "it" : "; it",
+                     " is not a Conclave server, or has another version");
   }
   return absl::Status(code, reason);
 }

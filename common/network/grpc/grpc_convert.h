@@ -12,10 +12,11 @@
 // Conversions between our types and gRPC's types. Only the gRPC transport uses them.
 namespace conclave::grpc_transport {
 
-// Shares the memory of `buffer` instead of copying it, except for small slices.
+// Converts a Buffer for gRPC. Shares the memory of `buffer` instead of copying it, except for small
+// slices.
 grpc::ByteBuffer ToByteBuffer(const Buffer& buffer);
 
-// Shares the memory that gRPC received.
+// Converts bytes that gRPC has received to a Buffer, without copying them.
 Buffer FromByteBuffer(const grpc::ByteBuffer& bytes);
 
 // The result carries the v1::Error of `status` in the standard grpc-status-details-bin trailer.

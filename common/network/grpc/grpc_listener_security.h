@@ -23,24 +23,26 @@ class ListenerSecurity {
 
   bool has_tls() const { return tls_ != nullptr; }
   bool needs_login() const { return pending_ != nullptr; }
-  // Returns credentials that give each new connection the present certificate. Needs has_tls().
+  // Returns credentials that give each new connection the current certificate. Needs has_tls().
   std::shared_ptr<grpc::ServerCredentials> TlsCredentials() const;
 
   // Returns false if a new connection must be closed.
   bool Admit(int connection) const { return pending_ == nullptr || pending_->Admit(connection); }
 
-  // Returns what the client of a call has presented, or AUTHENTICATION_FAILED if it must use TLS. A
-  // connection in plain text gets this far so that its client can show that error.
-  // If the call is meant for another node, it sets the trailer for that and returns NOT_READY.
+  // Returns the credentials that the client of a call has presented, or AUTHENTICATION_FAILED if it
+  // must use TLS. Plain-text connections are not closed earlier, so that the client receives this
+  // error. If the call is meant for another node, sets the trailer kNodeMetadata and returns
+  // NOT_READY.
   absl::StatusOr<PeerProof> ProofOf(grpc::ServerContext& context) const;
 
-  // `peer` has gRPC's form, such as "ipv4:10.0.0.1:5000".
+  // Lifts the limits for unauthenticated clients from the connection of `peer`. `peer` has gRPC's
+  // form, such as "ipv4:10.0.0.1:5000".
   void MarkLoggedIn(const std::string& peer) const;
   void CountRefusedCall(const std::string& peer) const;
 
  private:
   const std::shared_ptr<TlsFiles> tls_;
-  // It is nullptr if the listener also serves clients without a login.
+  // Limits the unauthenticated connections; nullptr if the listener does not require a login.
   const std::shared_ptr<PendingLogins> pending_;
   const std::string node_;
 };

@@ -13,10 +13,10 @@ namespace conclave::grpc_transport {
 // The gRPC metadata key for CallOptions::caller. gRPC encodes the values of keys that end in
 // "-bin".
 inline constexpr char kCallerMetadata[] = "conclave-caller-bin";
-// The header with CallOptions::shard.
+// The header that names the broker shard which should handle the call (CallOptions::shard).
 inline constexpr char kShardMetadata[] = "conclave-shard";
-// The header with CallOptions::node. Another node refuses the call, and puts its own label into a
-// trailer with the same key.
+// The header that names the intended receiver of a call (CallOptions::node). Any other node refuses
+// the call, and names itself in a trailer with the same key.
 inline constexpr char kNodeMetadata[] = "conclave-node";
 inline constexpr char kAuthorizationMetadata[] = "authorization";
 inline constexpr char kClientIdMetadata[] = "conclave-client-id";
@@ -32,8 +32,8 @@ inline constexpr char kNeedsTlsMessage[] =
 
 // The limit for all headers of a call. It leaves room for a token of 16 KiB.
 inline constexpr int kMaxHeaderBytes = 24 << 10;
-// The limit for the open calls of a connection on a listener that needs a login. A client lets
-// further calls wait.
+// The limit for the open calls of a connection on a listener that needs a login. A client queues
+// any further calls.
 inline constexpr int kMaxConcurrentStreams = 1000;
 
 // The largest message that a server accepts. Conclave's own messages are smaller.

@@ -29,8 +29,8 @@ namespace conclave::grpc_transport {
 // by: it takes over if a waiting thread does not return, because the work that it received is long
 // or blocks.
 //
-// Thread-safe. Destroy it on none of its own threads, after everything that uses the queue has
-// ended.
+// Thread-safe. Destroy it from a thread other than its own, after everything that uses the queue
+// has ended.
 class Poller {
  public:
   // The number of threads that wait for gRPC at the same time on this machine.
@@ -54,10 +54,10 @@ class Poller {
  private:
   static constexpr size_t kNobody = SIZE_MAX;
 
-  // A place for one waiting thread.
+  // A slot for one thread that polls the completion queue.
   struct Seat {
-    // The number of the thread that holds the place. A thread stops waiting when another thread has
-    // taken its place.
+    // The index of the thread that holds this polling slot. A thread stops polling when the standby
+    // thread takes over its slot.
     std::atomic<size_t> holder = kNobody;
     // The number of events that have been handled.
     std::atomic<uint64_t> handled = 0;
@@ -66,8 +66,8 @@ class Poller {
   };
 
   void Run(size_t self);
-  // Waits until this thread should take over a place, and returns that place. Returns nullptr when
-  // the queue has ended.
+  // Waits until this thread should take over the polling slot of a busy thread, and returns that
+  // slot. Returns nullptr when the queue has ended.
   Seat* StandBy(size_t self);
   // Handles events until another thread has taken over `seat` or the queue has ended.
   void Poll(Seat& seat, size_t self);

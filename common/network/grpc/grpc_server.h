@@ -13,7 +13,7 @@ namespace conclave::grpc_transport {
 
 // Starts a gRPC server with the given methods, health checking and reflection. Reflection lists the
 // services of the methods; their descriptors must be linked into the program. The server uses
-// `poller`, or creates its own if another server already uses that one.
+// `poller`, or creates its own if another server already uses `poller`.
 absl::StatusOr<std::unique_ptr<Server>> StartGrpcServer(const std::string& endpoint,
                                                         std::vector<ServerMethod> methods,
                                                         const ServerOptions& options,

@@ -30,7 +30,7 @@ class ServerCalls {
   // Runs `request`, which asks gRPC for the next call, unless Stop() has been called. Returns false
   // if it was not run. gRPC 1.51 loses such requests if they arrive while it shuts down.
   bool RequestCall(absl::FunctionRef<void()> request);
-  // Prevents further requests. Returns when no request is running.
+  // Makes later calls of RequestCall() fail. Returns when no RequestCall() is running.
   void Stop();
 
   void Begin();
@@ -51,14 +51,15 @@ struct CallIntake {
   grpc::AsyncGenericService& service;
   ServerCalls& calls;
   grpc::ServerCompletionQueue& queue;
-  // The server owns the methods. It shares them with tasks on the executors, which may run after
-  // the server has been destroyed. A stream must not own them, because a method may own streams.
+  // The server's method table. The pointer is weak because a method may own streams, so a stream
+  // that owned the table would form a reference cycle. Tasks on the executors share ownership of
+  // the table, because they may run after the server is destroyed.
   std::weak_ptr<const MethodsByName> methods;
   std::shared_ptr<const ListenerSecurity> security;
 };
 
-// Asks gRPC for one call, without blocking. When it arrives, the server starts to wait for the next
-// one, so the number of waiting calls stays the same until the server stops.
+// Asks gRPC to accept one incoming call, without blocking. Each accepted call repeats this request,
+// until the server stops.
 void AwaitCall(const CallIntake& intake);
 
 }  // namespace conclave::grpc_transport

@@ -14,7 +14,7 @@
 
 #include "absl/base/thread_annotations.h"
 #include "absl/status/status.h"
-#include "common/base/budget/connection_memory.h"
+#include "common/base/budget/connection_memory_limiter.h"
 #include "common/base/buffer/buffer.h"
 #include "common/base/executor/executor.h"
 #include "common/base/executor/mutex.h"
@@ -41,10 +41,9 @@ class StreamEnd : public std::enable_shared_from_this<StreamEnd> {
   void SetReading(bool reading);
 
  protected:
-  // Locks the stream end while a gRPC completion is handled. Afterwards the thread is lent to the
-  // executor. Until the thread has returned from there, this object also holds the call. Whoever
-  // waits for the end of all calls therefore knows that no poller thread is inside an executor any
-  // more.
+  // Locks the stream end while a gRPC completion is handled. Afterwards the poller thread may run
+  // the executor's tasks (see LendingScope), and this scope keeps the call alive meanwhile. So once
+  // all calls have ended, no poller thread is inside an executor.
   class ABSL_SCOPED_LOCKABLE CompletionScope {
    public:
     explicit CompletionScope(StreamEnd& end) ABSL_EXCLUSIVE_LOCK_FUNCTION(end.mutex_)
@@ -98,7 +97,8 @@ class StreamEnd : public std::enable_shared_from_this<StreamEnd> {
   bool anything_to_write() const ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_) {
     return write_running_ || !queue_.empty();
   }
-  // Counts the call and its waiting messages for the connection of `peer` from now on.
+  // From now on, charges the memory of the call and its queued messages to the connection of
+  // `peer`.
   void CountMemoryFor(const std::string& peer, size_t header_bytes)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   // Discards all messages that have not been passed to gRPC.
@@ -118,8 +118,8 @@ class StreamEnd : public std::enable_shared_from_this<StreamEnd> {
   }
   void PostClosed(absl::Status status) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
-  // Set once, before the first read or write starts. It has no annotation, because CompletionScope
-  // reads it before it locks.
+  // The executor of the stream's handler. Set once, before the first read or write starts. It has
+  // no ABSL_GUARDED_BY, because CompletionScope reads it before it locks.
   Executor* executor_;
   // `handler_` and `closed_before_start_` are used only on the executor, so the lock does not guard
   // them.
@@ -130,14 +130,15 @@ class StreamEnd : public std::enable_shared_from_this<StreamEnd> {
   std::weak_ptr<const void> handler_owner_;
 
   mutable Mutex mutex_;
-  // gRPC's reference to this object. The call is destroyed by the last thread that handles one of
-  // its completions.
+  // Keeps this object alive while gRPC uses it. The call is destroyed by the last thread that
+  // handles one of its completions.
   std::shared_ptr<StreamEnd> self_ ABSL_GUARDED_BY(mutex_);
-  // Written under the lock, but never while an operation is running. It has no annotation, because
-  // the completion of an operation reads it before it locks.
+  // Keeps the gRPC call alive. Written under the lock, but never while an operation is running. It
+  // has no ABSL_GUARDED_BY, because the completion of an operation reads it before it locks.
   std::shared_ptr<void> held_call_;
-  // `sending_`: messages may be passed to gRPC. `receiving_`: the handler is ready for messages.
+  // True if messages may be passed to gRPC.
   bool sending_ ABSL_GUARDED_BY(mutex_) = false;
+  // True if the handler is ready for messages.
   bool receiving_ ABSL_GUARDED_BY(mutex_) = false;
   bool abandoned_ ABSL_GUARDED_BY(mutex_) = false;
   bool closed_posted_ ABSL_GUARDED_BY(mutex_) = false;
@@ -166,7 +167,7 @@ class StreamEnd : public std::enable_shared_from_this<StreamEnd> {
   size_t pending_bytes_ ABSL_GUARDED_BY(mutex_) = 0;
   mutable bool drain_wanted_ ABSL_GUARDED_BY(mutex_) = false;
   grpc::ByteBuffer write_buffer_ ABSL_GUARDED_BY(mutex_);
-  std::optional<ConnectionMemory::Charge> charge_ ABSL_GUARDED_BY(mutex_);
+  std::optional<ConnectionMemoryLimiter::Charge> charge_ ABSL_GUARDED_BY(mutex_);
   MemberCompletion<StreamEnd> read_{this, &StreamEnd::OnRead};
   MemberCompletion<StreamEnd> written_{this, &StreamEnd::OnWritten};
 };

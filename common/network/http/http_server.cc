@@ -258,10 +258,9 @@ class HttpServer::Impl {
       if (!error) acceptor_.listen(asio::socket_base::max_listen_connections, error);
     }
     if (error) {
-      return MakeError(v1::INVALID_CONFIG, absl::StrCat("cannot listen on ", ToString(address),
-                                                        " for HTTP requests: ", error.message(),
-                                                        ". Choose another address with ",
-                                                        listener_.purpose.address_setting));
+      return MakeError(v1::INVALID_CONFIG, "cannot listen on ", ToString(address),
+                       " for HTTP requests: ", error.message(), ". Choose another address with ",
+                       listener_.purpose.address_setting);
     }
     endpoint_ = ToString(Endpoint{address.host, acceptor_.local_endpoint().port()});
     Accept();

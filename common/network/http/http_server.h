@@ -37,20 +37,22 @@ struct HttpRequest {
 };
 
 struct HttpResponse {
-  // With 401, the server also asks for a user and a password (WWW-Authenticate: Basic), unless
-  // `headers` has another challenge.
+  // The HTTP status code. With 401, the server also asks for a user and a password
+  // (WWW-Authenticate: Basic), unless `headers` has another challenge.
   int status = 200;
   std::string body;
   std::string content_type = "text/plain; charset=utf-8";
   // Further headers by their names. A value must not contain a line break.
   std::map<std::string, std::string> headers = {};
-  // The client has proved who it is, so that a connection with TLS may stay open.
+  // True if the client is authenticated. Otherwise a TLS-only server closes the connection after
+  // this response.
   bool is_logged_in = false;
 };
 
 // A small HTTP/1.1 server for monitoring systems and for the web console. It has one thread, which
-// sleeps while there is nothing to do. Slow clients, large requests and too many connections are
-// cut off. If it accepts only TLS, it closes a connection after a response without `is_logged_in`.
+// sleeps while there is nothing to do. It closes connections that are too slow, send too large a
+// request, or exceed the connection limit. If it accepts only TLS, it closes a connection after a
+// response without `is_logged_in`.
 class HttpServer {
  public:
   // Sends the response that the function returns. Must be called once, from any thread. The server
@@ -59,7 +61,7 @@ class HttpServer {
   // Called on the server's thread, so it must not block.
   using Handler = std::function<void(const HttpRequest&, Respond)>;
 
-  // What differs between the users of this class.
+  // The options that differ between the monitoring server and the web console.
   struct Purpose {
     // The setting or the option that has the address, for error messages.
     std::string address_setting;

@@ -20,7 +20,8 @@ class HttpSocket {
   HttpSocket(int socket, const ServerOptions& options)
       : socket_(socket), options_(options), awaits_first_byte_(options.tls != nullptr) {}
 
-  // Returns 0 if there are no bytes for now, and an error at the end of the connection.
+  // Reads bytes, and returns their number. Returns 0 if there are no bytes for now, and an error at
+  // the end of the connection.
   absl::StatusOr<size_t> Read(std::span<char> into);
   // Queues bytes for Flush(). `is_last` says that no more will follow.
   absl::Status Write(std::string bytes, bool is_last);
@@ -35,7 +36,7 @@ class HttpSocket {
   const ServerOptions& options_;
   bool awaits_first_byte_;
   std::optional<TlsSession> tls_;
-  // These two are for plain text.
+  // The output buffer of a connection without TLS.
   std::string unsent_;
   size_t sent_ = 0;
 };

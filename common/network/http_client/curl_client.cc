@@ -6,7 +6,6 @@
 
 #include <chrono>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/network/http_client/curl_transfer.h"
 
@@ -80,8 +79,8 @@ void CurlClient::Start(HttpCall call, Done done) {
   if (!transfer.ok()) return done(transfer.status());
   void* const handle = (*transfer)->handle();
   if (const CURLMcode code = curl_multi_add_handle(multi_, handle); code != CURLM_OK) {
-    return done(MakeError(v1::OUT_OF_RESOURCES, absl::StrCat("libcurl cannot start the request: ",
-                                                             curl_multi_strerror(code))));
+    return done(MakeError(v1::OUT_OF_RESOURCES,
+                          "libcurl cannot start the request: ", curl_multi_strerror(code)));
   }
   running_.emplace(handle, Running{*std::move(transfer), std::move(done)});
 }

@@ -43,8 +43,8 @@ absl::Status CurlTransfer::ListHeaders() {
   for (const auto& [name, value] : call_.headers) {
     lines.push_back(absl::StrCat(name, ": ", value));
     if (std::ranges::any_of(lines.back(), absl::ascii_iscntrl)) {
-      return MakeError(v1::INVALID_REQUEST, absl::StrCat("the HTTP header ", Printable(name),
-                                                         " has a control character"));
+      return MakeError(v1::INVALID_REQUEST, "the HTTP header ", Printable(name),
+                       " has a control character");
     }
   }
   for (const std::string& line : lines) {
@@ -96,7 +96,7 @@ absl::Status CurlTransfer::SetOptions(const std::string& ca_file) {
   }
   if (code == CURLE_OK) return absl::OkStatus();
   return MakeError(v1::INVALID_REQUEST,
-                   absl::StrCat("libcurl cannot prepare the request: ", curl_easy_strerror(code)));
+                   "libcurl cannot prepare the request: ", curl_easy_strerror(code));
 }
 
 absl::StatusOr<HttpAnswer> CurlTransfer::Finish(int code) {

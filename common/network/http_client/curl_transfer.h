@@ -19,7 +19,8 @@ namespace conclave {
 // One HTTP call as a handle of libcurl. Not thread-safe.
 class CurlTransfer {
  public:
-  // See CurlClient for `ca_file`. Returns an error if libcurl does not accept the call.
+  // Prepares an HTTP call. `ca_file` has the trusted CAs; if it is empty, the system's CAs apply.
+  // Returns an error if libcurl does not accept the call.
   static absl::StatusOr<std::unique_ptr<CurlTransfer>> Create(HttpCall call,
                                                               const std::string& ca_file);
 

@@ -8,7 +8,8 @@ namespace conclave {
 
 // Returns true for an https:// URL without a user and a fragment.
 bool IsHttpsUrl(const std::string& url);
-// Returns true for such a URL with http:// whose host is localhost or a loopback address.
+// Returns true for an http:// URL without a user and a fragment, whose host is localhost or a
+// loopback address.
 bool IsLoopbackHttpUrl(const std::string& url);
 
 // Encodes all bytes except the unreserved characters of RFC 3986. The text must have at most 1 MiB.

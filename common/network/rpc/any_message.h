@@ -28,7 +28,7 @@ struct MessageType {
   bool operator==(const MessageType&) const = default;
 
   const google::protobuf::Message* prototype;
-  // Is nullptr for a plain message.
+  // Says which field of the message holds record batches; nullptr for a plain Protobuf message.
   const PayloadPath* payload_path;
 };
 
@@ -59,7 +59,8 @@ class AnyMessage {
     Swap(message);
     return message;
   }
-  // Returns nullptr if the message has another type. `Proto` is a plain message.
+  // Returns the message as a `Proto`; nullptr if it has another type. `Proto` must not be a
+  // WithPayloads type.
   template <class Proto>
   Proto* As() {
     return type_ == MessageType::Of<Proto>() ? static_cast<Proto*>(proto_.get()) : nullptr;
@@ -70,8 +71,8 @@ class AnyMessage {
   const std::vector<Buffer>& payloads() const { return payloads_; }
   // Returns the size of the message and its payloads, in bytes.
   size_t ByteSize() const;
-  // The memory that is reserved for a response in its client's share; may be nullptr. Copies share
-  // it.
+  // The response's reservation in the client's memory budget; may be nullptr. Copies of the message
+  // share the reservation.
   const std::shared_ptr<void>& memory() const { return memory_; }
   void set_memory(std::shared_ptr<void> memory) { memory_ = std::move(memory); }
   // Access the field `cluster_id`, which the message must have.

@@ -6,7 +6,7 @@
 
 namespace conclave {
 
-// A Method whose message types are values and not template arguments; see AnyMessage.
+// A type-erased Method: it describes its request and response types at run time; see AnyMessage.
 struct AnyMethod {
   template <class Request, class Response>
   AnyMethod(const Method<Request, Response>& method)

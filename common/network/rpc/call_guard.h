@@ -20,12 +20,14 @@ namespace conclave {
 // Not thread-safe; use it on the executor of the operation.
 class CallGuard : public Permissions {
  public:
-  // Checks the login, and the part of the rule that needs no message.
+  // Checks the client's login, and the permissions that do not depend on the request's contents.
   virtual absl::Status CheckCall() = 0;
-  // Calls CheckCall(), and checks the fields that the rule names.
+  // Authorizes one message: runs CheckCall(), and then checks the fields that the access rule
+  // names, such as a group id.
   virtual absl::Status CheckMessage(const google::protobuf::Message&) = 0;
 
-  // Returns true if an open stream must be checked again from time to time.
+  // Returns true if the client can lose its access, so that an open stream must be re-authorized
+  // periodically.
   virtual bool CanBeRevoked() const { return false; }
   // Returns true if the ACLs have changed since the last call.
   virtual bool HaveAclsChanged() { return false; }
@@ -43,7 +45,7 @@ class CallGuard : public Permissions {
   // connection must wait, or nullopt if it must be closed.
   virtual std::optional<Duration> ChargeConnection() { return Duration(); }
 
-  // These functions add to the broker's table of clients. They may be called on any thread.
+  // These functions update the broker's per-client statistics. They may be called on any thread.
   // `payloads` are the record batches of the message; see WithPayloads.
   virtual void CountRequest(const google::protobuf::Message&,
                             std::span<const Buffer> /*payloads*/) const {}

@@ -33,10 +33,8 @@ class MessageHandler {
 
 // The error for a payload that cannot be parsed as the message type of the method.
 inline absl::Status MalformedMessage(const char* method) {
-  return MakeError(
-      v1::INVALID_REQUEST,
-      absl::StrCat("cannot parse the message received on ", method,
-                   "; the peer may not be a Conclave node, or may have another version"));
+  return MakeError(v1::INVALID_REQUEST, "cannot parse the message received on ", method,
+                   "; the peer may not be a Conclave node, or may have another version");
 }
 
 // Returns a callback that parses the response of `method` and passes it to `done`.

@@ -24,8 +24,8 @@ class EndpointChooser {
 
   std::string current() const;
   const std::vector<std::string>& endpoints() const { return endpoints_; }
-  // Sets further endpoints, which the chooser tries before those of the constructor. Replaces the
-  // endpoints of the previous call.
+  // Sets the endpoints that were discovered at run time. They are tried before the configured
+  // endpoints. Replaces the endpoints of the previous call.
   void SetLearned(const std::vector<std::string>& learned);
 
   // Reports that a request to `endpoint` has failed. Does nothing if the chooser has already

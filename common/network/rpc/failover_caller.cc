@@ -5,6 +5,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "common/base/random/backoff.h"
 #include "common/network/transport/not_sent.h"
 
 namespace conclave {
@@ -35,20 +36,16 @@ absl::Status FinalError(const absl::Status& status, const absl::Status& answer, 
   // A broker that forwards the request may have added the same answer already.
   const bool is_new = !answer.ok() && status.message().find(answer.message()) == std::string::npos;
   return MakeError(
-      ErrorCodeOf(status),
-      absl::StrCat("no answer after ", attempts, attempts == 1 ? " try" : " tries", " (",
-                   absl::StrJoin(endpoints, ", "), "); last error: ", std::string(status.message()),
-                   is_new ? absl::StrCat("; earlier answer: ", Describe(answer)) : "",
-                   WrongPortAdvice(status)));
+      ErrorCodeOf(status), "no answer after ", attempts, attempts == 1 ? " try" : " tries", " (",
+      absl::StrJoin(endpoints, ", "), "); last error: ", std::string(status.message()),
+      is_new ? absl::StrCat("; earlier answer: ", Describe(answer)) : "", WrongPortAdvice(status));
 }
 
 absl::Status InDoubt(const absl::Status& status, int attempts) {
-  return MakeError(
-      v1::REQUEST_TIMED_OUT,
-      absl::StrCat("no answer shows the outcome after ", attempts,
+  return MakeError(v1::REQUEST_TIMED_OUT, "no answer shows the outcome after ", attempts,
                    " attempts. If the request is a change, it may have been done, or may still be "
                    "executed; check the result before you retry. Last error: ",
-                   Describe(status)));
+                   Describe(status));
 }
 
 }  // namespace
@@ -100,7 +97,7 @@ class FailoverCaller::Pending : public std::enable_shared_from_this<Pending> {
     if (!is_late_retry_) reason_ = status;
     const bool had_no_effect = HasNoEffect(ErrorCodeOf(status)) || WasNotSent(status);
     const bool may_repeat = repeatable_ == Repeatable::kYes || had_no_effect;
-    const MonotonicTime retry_at = shared_->executor.clock().Now() + pause_;
+    const MonotonicTime retry_at = shared_->executor.clock().Now() + backoff_.Next();
     if (!elsewhere || !may_repeat || retry_at >= deadline_) {
       // The last error shows only that this node did not execute the request. A node that was asked
       // earlier may have executed it.
@@ -113,7 +110,6 @@ class FailoverCaller::Pending : public std::enable_shared_from_this<Pending> {
       return done_(FinalError(last, answer_, attempts_, shared_->chooser->endpoints()));
     }
     if (!had_no_effect) in_doubt_ = true;
-    pause_ = std::min(pause_ * 2, kLongestRetryPause);
     shared_->executor.PostAt(retry_at, [self = shared_from_this()] { self->Attempt(); });
   }
 
@@ -132,7 +128,7 @@ class FailoverCaller::Pending : public std::enable_shared_from_this<Pending> {
   bool is_late_retry_ = false;
   // True if an attempt has failed without showing whether the request was executed.
   bool in_doubt_ = false;
-  Duration pause_ = Duration::Milliseconds(20);
+  Backoff backoff_{Duration::Milliseconds(20), kLongestRetryPause};
 };
 
 void FailoverCaller::CallAny(const AnyMethod& method, AnyMessage request, Repeatable repeatable,

@@ -42,10 +42,10 @@ class FailoverCaller {
     // field carry it, so that a node of another cluster that now uses the same address refuses
     // them.
     std::string cluster_id = {};
-    // Set by a broker that calls controllers. Returns its current Caller.broker_history, and is
-    // called on the executor.
+    // Returns which metadata this broker has seen (Caller.broker_history), so that a controller
+    // with diverged metadata can refuse the call. Only brokers set it. Called on the executor.
     std::function<std::string()> broker_history = {};
-    // See CallOptions::connection.
+    // Selects the connection to each endpoint. Different numbers use separate connections.
     int connection = 0;
   };
 
@@ -62,9 +62,9 @@ class FailoverCaller {
   template <class Response>
   using Done = absl::AnyInvocable<void(absl::StatusOr<Response>)>;
 
-  // Sends a request, and retries it as described above. Thread-safe. `done` is called once, unless
-  // the executor stops first. If this node forwards a request, `caller` describes the client
-  // (SerializeCaller); it is empty for the node's own requests.
+  // Sends a request, and retries it at other endpoints after transient errors. Thread-safe. `done`
+  // is called once, unless the executor stops first. If this node forwards a request, `caller`
+  // describes the client (SerializeCaller); it is empty for the node's own requests.
   template <class Request, class Response>
   void Call(const Method<Request, Response>& method, Request request, Repeatable repeatable,
             MonotonicTime deadline, Done<Response> done, std::string caller = {}) {
@@ -75,7 +75,8 @@ class FailoverCaller {
           ParsingCallback<Response>(method.name, std::move(done)));
   }
 
-  // Works like Call(), for a request that has a cluster_id field.
+  // Sends a type-erased request, with the retries of Call(). The request must have a cluster_id
+  // field.
   void CallAny(const AnyMethod& method, AnyMessage request, Repeatable repeatable,
                MonotonicTime deadline, AnyResponder::Done done, std::string caller);
 

@@ -15,7 +15,7 @@ struct PayloadPathOf<v1::FetchResponse> {
 
 }  // namespace conclave
 
-// Variants of the methods of FetchService that send the same bytes, but do not copy the batches.
+// Zero-copy variants of the FetchService methods. The wire format is unchanged.
 namespace conclave::fetch_methods {
 
 using FetchResponse = WithPayloads<v1::FetchResponse>;

@@ -25,19 +25,21 @@ class Gate {
 
   virtual ~Gate() = default;
 
-  // Completes `context` with the login that `proof` shows, and with the forwarded `caller`. `done`
-  // is called before this returns, or later on `executor`.
+  // Authenticates a client by the credentials in `proof`, and adds its login to `context`. For a
+  // forwarded request, `caller` describes the original client. `done` is called before this
+  // returns, or later on `executor`.
   virtual void Admit(PeerProof proof, const std::string& caller, RequestContext context,
                      Executor& executor, Admitted done) = 0;
 
-  // `rule` must outlive the result.
+  // Returns the object that checks the permissions and quotas of one request or stream. `rule` must
+  // outlive the result.
   virtual std::shared_ptr<CallGuard> GuardOf(const MethodRule& rule, const RequestContext&) = 0;
 
   // The memory for the requests in progress, in all protocols; see RequestAccount. A broker sets
   // the limit to request.memory.bytes.
   FairBudget& request_memory() { return request_memory_; }
-  // The memory that sessions and connections keep between requests; see SessionAccount. It has a
-  // limit of the same size.
+  // The memory that sessions and connections keep between requests; see SessionAccount. Its limit
+  // equals the limit of request_memory().
   FairBudget& session_memory() { return session_memory_; }
   void SetMemoryLimits(size_t bytes) {
     request_memory_.SetLimit(bytes);

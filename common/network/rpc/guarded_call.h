@@ -14,8 +14,9 @@ namespace conclave {
 // Executes the requests of a unary method.
 using AnyHandler = std::function<void(AnyMessage&&, RequestContext&&, AnyResponder&&)>;
 
-// Applies the guard in `context` to a unary call, and then passes the call to `handle`. A client
-// that is over its quota waits first. `handle` must outlive the tasks of `executor`.
+// Checks the permissions of a unary call with `context.guard`, and then passes the call to
+// `handle`. A client that is over its quota waits first. `handle` must outlive the tasks of
+// `executor`.
 void RunGuarded(const v1::AccessRule& rule, Executor& executor, const AnyHandler& handle,
                 AnyMessage request, RequestContext context, AnyResponder respond);
 

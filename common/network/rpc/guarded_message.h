@@ -44,8 +44,8 @@ void ChargeFor(const Message& message, CallGuard& guard) {
 template <class Request>
 void FitToQuota(Request& request, CallGuard& guard) {
   constexpr int64_t kResponsesPerSecond = 4;
-  // A quota above this value needs no limit. Such a limit could even exceed the default size of a
-  // fetch.
+  // If the size derived from the quota exceeds this value, the request stays unchanged. Setting
+  // such a size could raise max_bytes above its default.
   constexpr int64_t kLargestLimit = 4 << 20;
   if constexpr (requires { request.mutable_fetch(); }) {
     FitToQuota(*request.mutable_fetch(), guard);

@@ -18,15 +18,15 @@
 
 namespace conclave {
 
-// Applies a CallGuard to a stream. It checks each message of the client, ends the stream when the
-// login ends, and keeps the client within its quota. A producer over its quota is not read. For a
-// consumer over its quota, the stream has pending bytes until OnDrained().
+// Enforces permissions and quotas on a stream. It authorizes each message of the client, and closes
+// the stream when the login expires or is revoked. It throttles a producer by pausing reads. It
+// throttles a consumer by reporting pending bytes, so that the sender waits for OnDrained().
 //
 // Not thread-safe; use it on the executor of the operation.
 template <class In, class Out>
 class GuardedStream : public TypedServerStream<In, Out>, private MessageHandler<In> {
  public:
-  // `context` is the one of `stream`, with a guard.
+  // `context` is the context of `stream`, and must have a guard.
   GuardedStream(std::unique_ptr<TypedServerStream<In, Out>> stream, RequestContext context,
                 v1::QuotaKind quota, Executor& executor)
       : stream_(std::move(stream)),
@@ -95,7 +95,8 @@ class GuardedStream : public TypedServerStream<In, Out>, private MessageHandler<
     stream_->Finish(std::move(why));
   }
 
-  // All streams check at the same times, so that their executor wakes only once for all of them.
+  // All streams recheck their permissions at the same times, so that their executor wakes only once
+  // for all of them.
   void CheckLater() {
     const int64_t interval = kCheckInterval.nanoseconds();
     const int64_t next = (executor_.clock().Now().nanoseconds() / interval + 1) * interval;
@@ -147,7 +148,7 @@ class GuardedStream : public TypedServerStream<In, Out>, private MessageHandler<
   // The end of the last pause that the quota for requests has caused.
   std::optional<MonotonicTime> paused_until_;
   bool wants_messages_ = true;
-  // No message passes any more, in either direction.
+  // True once the stream is refused or closed. Messages in both directions are then dropped.
   bool is_refused_ = false;
 };
 

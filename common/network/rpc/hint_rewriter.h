@@ -10,8 +10,9 @@
 
 namespace conclave {
 
-// Changes every v1::NodeHint in the responses of one listener. Services write the default addresses
-// of brokers into their hints, but the clients of another listener may be unable to reach those.
+// Rewrites the broker addresses in redirects (v1::NodeHint) for the clients of one listener.
+// Services fill in the addresses of the default listener, which these clients may be unable to
+// reach.
 //
 // Thread-safe if the function is.
 class HintRewriter {

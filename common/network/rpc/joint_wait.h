@@ -10,16 +10,17 @@
 
 namespace conclave {
 
-// Connects the parts of one long poll that wait on different executors. The parts add up their
-// bytes, and all stop waiting when one of them does. Thread-safe.
+// Coordinates the per-shard parts of one long-polling fetch, which wait on different executors. It
+// sums their available bytes. When one part stops waiting, all parts stop. Thread-safe.
 class JointWait {
  public:
-  // Adds `change` to the bytes of all parts, and returns the sum.
+  // Adds `change` to the bytes that all shards have available for the fetch, and returns the sum.
   size_t AddBytes(int64_t change);
-  // `on_end` is called once, on the thread that calls End(), or at once if that has happened.
+  // Registers a callback for the end of the fetch's wait. `on_end` is called once, on the thread
+  // that calls End(), or at once if End() was already called.
   void Watch(std::function<void()> on_end);
   void End();
-  // Prepares the next poll. All parts must have answered.
+  // Prepares for the next fetch. All shards must have answered the previous fetch.
   void Reset();
 
  private:

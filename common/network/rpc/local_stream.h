@@ -15,8 +15,8 @@
 
 namespace conclave {
 
-// The client's end of a stream to an operation of this process. Messages are passed between the
-// two executors without serialization. The stream has no flow control unless it is paced.
+// The client's end of a stream to an operation of this process. Messages are passed between the two
+// executors without serialization. The stream has no flow control by default; see Pacing.
 //
 // Use and destroy it on `executor`. Destroying it cancels the stream.
 template <class In, class Out>
@@ -25,10 +25,11 @@ class LocalStream {
   // Says which side of the stream has flow control. That side has pending bytes until the other
   // side has taken its last message, and then gets OnDrained().
   enum class Pacing {
-    // For operations that answer each request once.
+    // No flow control. Use it for operations that answer each request once.
     kNone,
     kClient,
-    // The client calls Resume() when it has taken the messages.
+    // After sending, the server waits until the client has consumed the messages and calls
+    // Resume().
     kServer,
   };
 
@@ -46,7 +47,7 @@ class LocalStream {
   LocalStream(const LocalStream&) = delete;
   LocalStream& operator=(const LocalStream&) = delete;
 
-  // The operation may run on the calling thread before this returns.
+  // Sends a message to the server, whose handler may run on the calling thread before this returns.
   void Send(In message) {
     const LendingScope lending(pipe_->server_executor);
     pipe_->server_executor.Post([pipe = pipe_, message = std::move(message)]() mutable {
@@ -82,7 +83,7 @@ class LocalStream {
     // Each handler is used only on its own executor, and is nullptr after its end has closed.
     MessageHandler<Out>* client;
     MessageHandler<In>* server = nullptr;
-    // Used on the server's executor.
+    // True while the server waits for the client's Resume(). Used on the server's executor.
     bool is_server_waiting = false;
   };
 

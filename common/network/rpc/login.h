@@ -35,15 +35,17 @@ struct Login {
   // Set if the client is a node of this cluster. A node needs no ACLs either.
   std::optional<NodeName> node = std::nullopt;
 
-  // The second principal of a user with a certificate, such as "User:CN=app,O=shop".
+  // The subject of the user's certificate, as an additional principal, such as
+  // "User:CN=app,O=shop".
   std::string subject = {};
   // The groups in the user's token, without "Group:". It is nullptr if there are none.
   std::shared_ptr<const std::vector<std::string>> token_groups = nullptr;
 
-  // The login ends when its certificate, password or token is no longer valid. Only the field that
-  // matches `proof` is set. A forwarded login has only the id of its certificate.
+  // The client's certificate, kept to detect that it has expired or was revoked. The next fields do
+  // the same for a password or a token; only those that match `proof` are set. For a forwarded
+  // request, only the certificate's id is known.
   std::shared_ptr<const PeerCertificate> certificate = nullptr;
-  // The stored key of the password.
+  // The SCRAM StoredKey of the password that the client has used.
   std::string password_key = {};
   WallTime token_expiry = {};
   // Becomes false when the key that has signed the token leaves the node's key set.

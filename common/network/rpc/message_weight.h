@@ -12,14 +12,14 @@ class Descriptor;
 
 namespace conclave {
 
-// See common/base/budget/request_weight.h.
+// The estimated memory, in bytes, to process a request; see common/base/budget/request_weight.h.
 struct MessageWeight {
   size_t total = 0;
   bool has_records = false;
 };
 
-// Returns the weight of a serialized request without parsing it; nullopt if it is malformed. Stops
-// counting above kMaxRequestWeight. Thread-safe.
+// Returns the estimated memory cost of a serialized request without parsing it; nullopt if it is
+// malformed. Stops counting above kMaxRequestWeight. Thread-safe.
 std::optional<MessageWeight> WeighMessage(const Buffer& bytes,
                                           const google::protobuf::Descriptor& type);
 

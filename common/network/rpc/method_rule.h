@@ -10,7 +10,7 @@
 
 namespace conclave {
 
-// The AccessRule and the Route of a method, with the fields that they name. Thread-safe.
+// Says who may call an RPC method (AccessRule), and where its requests go (Route). Thread-safe.
 class MethodRule {
  public:
   // Reads the rule from the .proto file of `method`, such as "/conclave.v1.FetchService/Fetch".
@@ -18,8 +18,9 @@ class MethodRule {
   explicit MethodRule(const std::string& method);
   // Returns a rule that only needs a login. `name` describes the request in the audit log.
   static MethodRule AnyUser(std::string name, v1::QuotaKind quota = v1::QUOTA_KIND_NONE);
-  // Returns the rule for one shard's part of a request. A part does not count for quotas, the
-  // table of clients or the audit log, because the whole request does.
+  // Returns the rule for the sub-requests into which a broker splits a request for its shards.
+  // Quotas, client statistics and the audit log skip sub-requests, to avoid counting a request
+  // twice.
   MethodRule ForPart() const;
   // Returns the access rule that a broker applies before it forwards the request to a controller.
   // This rule requires only that the client is logged in.
@@ -32,11 +33,11 @@ class MethodRule {
   bool is_part() const { return is_part_; }
   // True for the methods of AdminService and SecurityService. No quota delays them.
   bool is_administrative() const { return is_administrative_; }
-  // The field that Route.key_field names; nullptr unless the route is COORDINATOR.
+  // The request field whose value selects the coordinator; nullptr unless the route is COORDINATOR.
   const google::protobuf::FieldDescriptor* key_field() const { return key_field_; }
 
-  // Return the values of `name_field` and `node_id_field`. The result is nullopt if the rule has no
-  // such field, or if the message lacks the part that contains it.
+  // These methods read the resource name or the node id to authorize from a request. The result is
+  // nullopt if the rule has no such field, or if the message lacks the part that contains it.
   std::optional<std::string> ResourceNameIn(const google::protobuf::Message& request) const;
   std::optional<int32_t> NodeIdIn(const google::protobuf::Message& request) const;
 

@@ -10,7 +10,7 @@ namespace conclave {
 
 // Answers what the client of one request or stream may do. The answers follow changes of the ACLs.
 // A denial is an error such as TOPIC_AUTHORIZATION_FAILED, and goes to the audit log. After the
-// client's login has ended, everything is denied.
+// client's login has expired or was revoked, everything is denied.
 //
 // Not thread-safe; use it on the executor of the operation.
 class Permissions {
@@ -19,11 +19,14 @@ class Permissions {
 
   // Checks the permission that the method's AccessRule names, for one topic or group.
   virtual absl::Status CheckItem(std::string_view name) = 0;
-  // Checks another permission. `name` is ignored for the cluster.
+  // Checks that the client may perform an operation on a resource. `name` is ignored if the
+  // resource is the cluster.
   virtual absl::Status Check(v1::AclOperation, v1::ResourceType, std::string_view name) = 0;
-  // Works like Check(), but does not write to the audit log. Use it to shorten lists.
+  // Returns true if the client has the permission. It writes nothing to the audit log, so use it to
+  // filter lists in responses.
   virtual bool Allows(v1::AclOperation, v1::ResourceType, std::string_view name) = 0;
-  // Checks that the client may write to some topic, which it needs for a producer id.
+  // Checks that the client may get a producer id. That requires Write permission on at least one
+  // topic.
   virtual absl::Status CheckProducer() = 0;
 };
 

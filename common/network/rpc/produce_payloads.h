@@ -15,7 +15,7 @@ struct PayloadPathOf<v1::ProduceRequest> {
 
 }  // namespace conclave
 
-// Variants of the methods of ProduceService that send the same bytes, but do not copy the batches.
+// Zero-copy variants of the ProduceService methods. The wire format is unchanged.
 namespace conclave::produce_methods {
 
 using ProduceRequest = WithPayloads<v1::ProduceRequest>;

@@ -10,9 +10,9 @@
 #include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/executor/executor.h"
+#include "common/base/random/backoff.h"
 #include "common/base/random/random.h"
 #include "common/base/types/time.h"
-#include "common/network/rpc/backoff.h"
 #include "common/network/rpc/client.h"
 #include "common/network/rpc/method.h"
 #include "common/network/rpc/transfer_meter.h"
@@ -21,8 +21,8 @@
 namespace conclave {
 
 // A client's stream that is opened again after it has ended. The pauses between the attempts grow
-// and have a random part, so that many clients do not return to a restarted server in step. The
-// owner chooses the endpoint for each attempt and sends the first message.
+// and have a random part, so that many clients do not return to a restarted server at the same
+// time. The owner chooses the endpoint for each attempt and sends the first message.
 //
 // All methods must be called on the executor, and the handler is called there. The handler may call
 // all methods, and may destroy the object. Destroy it on the executor, or after the executor has
@@ -34,7 +34,7 @@ class ReconnectingStream : private MessageHandler<In> {
   // a pause, unless Open() or Close() is called before.
   class Handler : public MessageHandler<In> {
    public:
-    // Called when the pause has passed. The handler calls Open(), now or later.
+    // Called when the reconnect backoff has passed. The handler calls Open(), now or later.
     virtual void OnMayOpen() = 0;
   };
 
@@ -44,8 +44,8 @@ class ReconnectingStream : private MessageHandler<In> {
     // If no message arrives for this time, the stream ends with REQUEST_TIMED_OUT. It waits longer
     // while data arrives from the server, because a large message may be crossing a slow link.
     Duration silence_limit = Duration::Infinite();
-    // True if every message proves that the peer works, so that the next pause is the first one
-    // again. Otherwise the owner calls ResetPause().
+    // True if every message proves that the peer works, and therefore resets the reconnect backoff.
+    // Otherwise the owner calls ResetPause().
     bool message_resets_pause = true;
     CallOptions call = {};
   };
@@ -63,8 +63,8 @@ class ReconnectingStream : private MessageHandler<In> {
 
   ~ReconnectingStream() override { CancelTimers(); }
 
-  // Opens a stream to `endpoint` and replaces the current one. This ends the pause. See
-  // CallOptions for `node`.
+  // Opens a stream to `endpoint` and replaces the current one. Cancels the reconnect backoff. If
+  // `node` is set, only that node may accept the stream.
   void Open(const std::string& endpoint, std::string node = "") {
     Close();
     endpoint_ = endpoint;
@@ -76,15 +76,16 @@ class ReconnectingStream : private MessageHandler<In> {
     ArmSilenceTimer();
   }
 
-  // Closes the stream and ends the pause. The handler is not called again until the next Open().
+  // Closes the stream and cancels the reconnect backoff. The handler is not called again until the
+  // next Open().
   void Close() {
     CancelTimers();
     pausing_ = false;
     stream_.reset();
   }
 
-  // Closes the stream without a call to OnClosed(), and starts the pause before OnMayOpen(). Does
-  // nothing during a pause, so OnClosed() may call it, too.
+  // Closes the stream without calling OnClosed(), and schedules OnMayOpen() after the reconnect
+  // backoff. Does nothing if the backoff is already running.
   void ReconnectLater() {
     if (pausing_) return;
     Close();
@@ -95,7 +96,7 @@ class ReconnectingStream : private MessageHandler<In> {
     });
   }
 
-  // Makes the next pause the first and shortest one again.
+  // Resets the reconnect backoff to Options::first_pause.
   void ResetPause() { backoff_.Reset(); }
 
   bool is_open() const { return stream_ != nullptr; }
@@ -106,7 +107,7 @@ class ReconnectingStream : private MessageHandler<In> {
   // The endpoint of the last Open().
   const std::string& endpoint() const { return endpoint_; }
 
-  // These methods work like those of TypedClientStream. The stream must be open.
+  // These methods forward to the underlying TypedClientStream, which must be open.
   void Send(const Out& message) { stream_->Send(message); }
   void HalfClose() { stream_->HalfClose(); }
   void SetReading(bool reading) { stream_->SetReading(reading); }
@@ -114,7 +115,8 @@ class ReconnectingStream : private MessageHandler<In> {
   uint64_t ReceivedFromServer() const { return stream_->ReceivedFromServer(); }
 
  private:
-  // The data may belong to other calls, so it does not excuse a silent stream for ever.
+  // The longest wait for a message while bytes keep arriving from the server. The wait needs a
+  // limit, because those bytes may belong to other calls.
   static constexpr Duration kLongestTransfer = Duration::Seconds(600);
 
   void OnMessage(In message) override {
@@ -124,7 +126,7 @@ class ReconnectingStream : private MessageHandler<In> {
   }
   void OnDrained() override { handler_.OnDrained(); }
   void OnClosed(absl::Status status) override {
-    // Start the pause first, because the handler may end the pause or destroy this object.
+    // Start the backoff first, because the handler may reopen the stream or destroy this object.
     ReconnectLater();
     handler_.OnClosed(std::move(status));
   }
@@ -135,7 +137,8 @@ class ReconnectingStream : private MessageHandler<In> {
     is_transferring_ = false;
   }
 
-  // The first check comes after half of the limit, and takes the sample that the second one needs.
+  // Schedules the check for a silent server. After half of `silence_limit`, the timer samples the
+  // count of received bytes. At the full limit, it checks whether the count has grown.
   void ArmSilenceTimer() {
     if (options_.silence_limit == Duration::Infinite()) return;
     const MonotonicTime from = meter_.has_sample() ? executor_.clock().Now() : last_message_at_;
@@ -146,9 +149,8 @@ class ReconnectingStream : private MessageHandler<In> {
       const bool is_first = !meter_.has_sample();
       is_transferring_ = meter_.Sample(ReceivedFromServer()) && silence < kLongestTransfer;
       if (is_first || is_transferring_) return ArmSilenceTimer();
-      OnClosed(MakeError(v1::REQUEST_TIMED_OUT,
-                         absl::StrCat(endpoint_, " has sent nothing for ",
-                                      options_.silence_limit.milliseconds(), " ms")));
+      OnClosed(MakeError(v1::REQUEST_TIMED_OUT, endpoint_, " has sent nothing for ",
+                         options_.silence_limit.milliseconds(), " ms"));
     });
   }
 

@@ -15,8 +15,7 @@ struct PayloadPathOf<v1::LeaderMessage> {
 
 }  // namespace conclave
 
-// Variants of the methods of ReplicationService that send the same bytes, but do not copy the
-// batches.
+// Zero-copy variants of the ReplicationService methods. The wire format is unchanged.
 namespace conclave::replication_methods {
 
 using LeaderMessage = WithPayloads<v1::LeaderMessage>;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/budget/request_weight.h"
 #include "common/base/error/error.h"
 #include "common/data/config/ip_address.h"
@@ -31,26 +30,22 @@ absl::StatusOr<FairBudget::Reservation> RequestAccount::ReserveForResponse(size_
   // Serializing makes a second copy. The upper limit lets a single response of any size pass.
   const size_t weight = std::min(2 * bytes, budget_.limit_bytes() / 4);
   if (auto reserved = budget_.Reserve(client_, weight)) return reserved;
-  return MakeError(
-      v1::NETWORK_EXCEPTION,
-      absl::StrCat("the node has dropped a response of ", bytes,
+  return MakeError(v1::NETWORK_EXCEPTION, "the node has dropped a response of ", bytes,
                    " bytes, because it has no more memory for ", client_,
-                   " now. Ask for less at a time, or raise request.memory.bytes on the brokers"));
+                   " now. Ask for less at a time, or raise request.memory.bytes on the brokers");
 }
 
 absl::StatusOr<FairBudget::Reservation> RequestAccount::Reserve(size_t weight) {
   if (weight > kMaxRequestWeight) {
     return MakeError(
         v1::INVALID_REQUEST,
-        absl::StrCat(
-            "the request has so many items or such long strings that it would need more than ",
-            kMaxRequestWeight >> 20, " MiB of memory; send several smaller requests"));
+        "the request has so many items or such long strings that it would need more than ",
+        kMaxRequestWeight >> 20, " MiB of memory; send several smaller requests");
   }
   if (auto reserved = budget_.Reserve(client_, kEmptyRequestWeight + weight)) return reserved;
-  return MakeError(v1::OVERLOADED,
-                   absl::StrCat("the node has no memory for a further request of ", client_,
-                                " now. Send fewer or smaller requests at a time, or raise "
-                                "request.memory.bytes on the brokers"));
+  return MakeError(v1::OVERLOADED, "the node has no memory for a further request of ", client_,
+                   " now. Send fewer or smaller requests at a time, or raise "
+                   "request.memory.bytes on the brokers");
 }
 
 absl::StatusOr<FairBudget::Reservation> RequestAccount::ReserveForCall(

@@ -20,8 +20,8 @@ struct RequestContext {
   Login login = {};
   // The name that the client gives itself, for logs and quotas. Not authenticated. May be empty.
   std::string client_id = {};
-  // The client reports this value itself, and it may be empty. A forwarded request does not carry
-  // it.
+  // The name and version of the client's library, as the client reports them. The value may be
+  // empty. A forwarded request does not carry it.
   LibraryName library = {};
   // The name of the listener that received the request.
   std::string listener = {};
@@ -33,21 +33,24 @@ struct RequestContext {
   std::string forwarded_for = {};
   // The time at which the client stops waiting.
   MonotonicTime deadline = MonotonicTime::Never();
-  // Set if a broker has sent the request to a controller; see Caller.broker_history.
+  // Says which metadata the sending broker has seen, so that a controller can detect divergence.
+  // Set only in requests from a broker to a controller; see Caller.broker_history.
   std::string broker_history = {};
-  // The share that the request has of its listener's memory for waiting requests; may be nullptr.
+  // The request's reservation in its listener's memory budget for waiting requests; may be nullptr.
   // It is released with the last copy, so a handler should not keep the context while it waits.
   std::shared_ptr<void> memory_share = nullptr;
-  // True if the protocol keeps its client within the quota itself, as Kafka's does. The bytes are
+  // True if the protocol layer throttles the client itself, as for Kafka clients. The bytes are
   // still counted, but the operation is not delayed. Such a protocol also counts the requests and
   // errors of its client itself, because one request can call several operations.
   bool is_throttled_by_protocol = false;
-  // Set if this is the part of a fetch for one shard.
+  // Lets the shards that serve one fetch wait for data together. Set only in per-shard
+  // sub-requests.
   std::shared_ptr<JointWait> joint_wait = nullptr;
-  // Set if this is the part of a share session for one shard.
+  // Tracks how many records all shards together may still send on one share session. Set only in
+  // per-shard sub-requests.
   std::shared_ptr<ShareCredit> share_credit = nullptr;
-  // MethodTable sets this before an operation runs, and the operation checks each topic or group
-  // with it. It is nullptr before that.
+  // Checks the client's permissions for each topic or group. It is nullptr until MethodTable sets
+  // it, just before the operation runs.
   std::shared_ptr<CallGuard> guard = nullptr;
 };
 
@@ -55,7 +58,7 @@ struct RequestContext {
 // included, because every call has its own. If `bytes` is not valid, `context` stays unchanged.
 std::string SerializeCaller(const RequestContext& context);
 void ParseCaller(const std::string& bytes, RequestContext& context);
-// Returns the serialized `caller`, which may be empty, with another `broker_history`.
+// Returns the serialized `caller`, which may be empty, with its field `broker_history` replaced.
 std::string WithBrokerHistory(const std::string& caller, const std::string& broker_history);
 
 }  // namespace conclave

@@ -11,10 +11,10 @@ namespace conclave {
 
 // Adds the durations and errors of all requests that the table has counted. Thread-safe.
 void AddRequestMetrics(const MethodTable& table, MetricSamples& samples);
-// Adds how often the limit of `setting` has refused a client.
+// Adds a counter metric: the number of times that the limit in `setting` has refused a client.
 void AddLimitReached(const char* setting, uint64_t count, MetricSamples& samples);
 
-// The definitions of these metrics, for docs/metrics.md.
+// The definitions of the request metrics, for docs/metrics.md.
 std::span<const Metric* const> RequestMetrics();
 
 }  // namespace conclave

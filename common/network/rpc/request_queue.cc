@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 
 namespace conclave {
@@ -73,10 +72,9 @@ void RequestQueue::Expire(Queues::iterator queue, uint64_t number) {
     const MutexLock lock(mutex_);
     start = std::move(queue->second.waiting.extract(number).mapped().start);
   }
-  start(MakeError(
-      v1::OVERLOADED,
-      absl::StrCat("the request has waited too long behind other calls of ", method, " by ", client,
-                   ". Send fewer at a time; if they are slow, see 'conclave cluster health'")));
+  start(MakeError(v1::OVERLOADED, "the request has waited too long behind other calls of ", method,
+                  " by ", client,
+                  ". Send fewer at a time; if they are slow, see 'conclave cluster health'"));
 }
 
 }  // namespace conclave

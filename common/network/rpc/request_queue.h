@@ -17,8 +17,8 @@
 
 namespace conclave {
 
-// Lets the requests of clients take turns on one executor (docs/decisions/0089). Each pair of a
-// client and a method has its own queue, of which only a few requests run at a time. The executor
+// Schedules the requests of clients round-robin on one executor (docs/decisions/0089). Each pair of
+// a client and a method has its own queue, of which only a few requests run at a time. The executor
 // has only one task for all queues, so the node's own work never waits behind a backlog.
 //
 // Thread-safe. Own it with a std::shared_ptr. The executor must outlive it.
@@ -27,14 +27,16 @@ class RequestQueue : public std::enable_shared_from_this<RequestQueue> {
   static constexpr int kMaxRunning = 8;
   static constexpr Duration kLongestWait = Duration::Seconds(30);
 
-  // A request counts as running until the last copy of its turn is destroyed, on any thread.
+  // A handle for a running request. The request counts towards kMaxRunning until the last copy of
+  // the handle is destroyed, on any thread.
   using Turn = std::shared_ptr<void>;
   using Start = absl::AnyInvocable<void(absl::StatusOr<Turn>)>;
 
   explicit RequestQueue(Executor& executor) : executor_(executor) {}
 
-  // Calls `start` in a later task. It gets OVERLOADED if `deadline` or kLongestWait passes first.
-  // The caller must limit the memory of the waiting requests.
+  // Queues a request, and calls `start` in a later task when the request may run. `start` gets
+  // OVERLOADED if `deadline` or kLongestWait passes first. The caller must limit the memory of the
+  // waiting requests.
   void Add(std::string client, std::string method, MonotonicTime deadline, Start start);
 
  private:
@@ -45,7 +47,7 @@ class RequestQueue : public std::enable_shared_from_this<RequestQueue> {
     TimerId timer;
   };
   struct Queue {
-    // The keys are the numbers of arrival.
+    // The requests that have not started, by their sequence number of arrival.
     std::map<uint64_t, Waiting> waiting;
     int running = 0;
     // True while the queue is in `ready_`.

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 
-#include "absl/strings/str_cat.h"
 #include "common/data/config/listener.h"
 #include "common/network/rpc/request_queue.h"
 
@@ -24,10 +23,8 @@ absl::StatusOr<FairBudget::Reservation> ReserveForCall(const std::optional<FairB
                                  name.starts_with("/conclave.v1.TransactionService/") ||
                                  name.starts_with("/conclave.v1.MetadataService/");
   if (is_administrative && request.size() > kMaxAdministrativeBytes) {
-    return MakeError(
-        v1::INVALID_REQUEST,
-        absl::StrCat("a request to ", method, " may have at most ", kMaxAdministrativeBytes,
-                     " bytes; send several smaller requests"));
+    return MakeError(v1::INVALID_REQUEST, "a request to ", method, " may have at most ",
+                     kMaxAdministrativeBytes, " bytes; send several smaller requests");
   }
   if (!budget) return FairBudget::Reservation();
   return RequestAccount(*budget, client).ReserveForCall(method, request, type);

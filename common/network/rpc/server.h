@@ -46,8 +46,8 @@ class RequestQueue;
 // methods to serve. Another protocol, or a test, uses Call() and Open().
 //
 // The table applies the AccessRule of each method before its operation runs, for all protocols. It
-// also lets the unary calls of users take turns (RequestQueue), and counts the memory of their
-// responses.
+// also schedules the unary calls of users round-robin (RequestQueue), and counts the memory of
+// their responses.
 //
 // A method may be registered once for each of several executors; see ChooseExecutor().
 //
@@ -62,20 +62,22 @@ class MethodTable {
   // A gRPC listener.
   struct Listener {
     std::string name;
-    // Is nullptr for the default listener.
+    // Rewrites broker addresses in responses for this listener; nullptr for the default listener.
     std::shared_ptr<const HintRewriter> hints = nullptr;
   };
 
-  // Says which node applies the rule of a method.
+  // Says which node checks the permissions for a method.
   enum class CheckedBy {
     kThisNode,
-    // This node only needs a login. It forwards the request, and the controller checks the rest.
+    // This node only authenticates the client and forwards the request. The controller checks the
+    // ACLs.
     kController,
   };
 
   enum class Scope {
     kRequests,
-    // The method belongs to a shard, and receives parts of requests; see MethodRule::ForPart().
+    // The methods serve one shard, and receive that shard's sub-requests; see
+    // MethodRule::ForPart().
     kParts,
   };
 
@@ -137,7 +139,7 @@ class MethodTable {
     return *FindEntry(method, client).executor;
   }
 
-  // Passes a stream to its operation.
+  // Checks the client's permissions, and passes a new stream to the handler of `method`.
   template <class In, class Out>
   void Open(const Method<In, Out>& method,
             std::unique_ptr<TypedServerStream<In, Out>> stream) const {
@@ -173,7 +175,8 @@ class MethodTable {
   // listener or for another one.
   std::vector<ServerMethod> ServerMethods() const;
   std::vector<ServerMethod> ServerMethods(const Listener& listener) const;
-  // Implements ServerOptions::require_login.
+  // Wraps `accept`, so that it gets only the streams of authenticated clients. Used for
+  // ServerOptions::require_login.
   StreamAcceptor RequireLogin(StreamAcceptor accept, Executor& executor) const;
 
  private:
@@ -186,7 +189,7 @@ class MethodTable {
     Executor* executor = nullptr;
     std::shared_ptr<const MethodRule> rule;
     std::function<AdmittedAcceptor(const Listener&)> make_acceptor;
-    // The queue is nullptr if calls start at once.
+    // Schedules the calls of different clients fairly; nullptr if calls start at once.
     std::shared_ptr<RequestQueue> queue = nullptr;
   };
 
@@ -253,7 +256,8 @@ class MethodTable {
   StreamAcceptor Admitting(std::shared_ptr<const MethodRule> rule, const std::string& listener,
                            Executor& executor, AdmittedAcceptor accept) const;
   std::shared_ptr<const MethodRule> RuleOf(const std::string& method, CheckedBy checked_by) const;
-  // Returns nullopt for the methods that only nodes call. Clients must not crowd those out.
+  // Returns the memory budget for a method's requests. Methods that only nodes call have none, so
+  // that clients cannot block them by exhausting the budget.
   std::optional<FairBudget> BudgetOf(const MethodRule& rule) const;
   std::shared_ptr<RequestQueue> QueueOf(const MethodRule& rule, Executor& executor);
 

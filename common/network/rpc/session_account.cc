@@ -1,6 +1,5 @@
 #include "common/network/rpc/session_account.h"
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/network/rpc/request_account.h"
@@ -21,11 +20,9 @@ absl::Status SessionAccount::Resize(size_t bytes) {
 
 absl::StatusOr<FairBudget::Reservation> SessionAccount::Reserve(size_t bytes) {
   if (auto reserved = budget_.Reserve(client_, bytes)) return reserved;
-  return MakeError(
-      v1::OVERLOADED,
-      absl::StrCat("the sessions of ", client_,
+  return MakeError(v1::OVERLOADED, "the sessions of ", client_,
                    " have used up their share of this broker's memory. Use fewer clients or "
-                   "partitions, or raise request.memory.bytes on the brokers"));
+                   "partitions, or raise request.memory.bytes on the brokers");
 }
 
 }  // namespace conclave

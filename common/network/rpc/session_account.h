@@ -11,9 +11,9 @@
 
 namespace conclave {
 
-// Takes memory for what one session or connection keeps between its requests. The budget is
-// Gate::session_memory(). The error is OVERLOADED if the client has used up its share. Not
-// thread-safe.
+// Reserves memory for the state that one session or connection keeps between its requests. The
+// budget is Gate::session_memory(). The error is OVERLOADED if the client has used up its share.
+// Not thread-safe.
 class SessionAccount {
  public:
   SessionAccount(const FairBudget& budget, const RequestContext& client);
@@ -22,7 +22,7 @@ class SessionAccount {
   // size then stays.
   absl::Status Resize(size_t bytes);
   size_t size() const { return size_; }
-  // Reserves memory for a part that has its own lifetime.
+  // Reserves memory separately from Resize(), until the returned reservation is destroyed.
   absl::StatusOr<FairBudget::Reservation> Reserve(size_t bytes);
 
  private:

@@ -16,7 +16,7 @@ struct PayloadPathOf<v1::ShareSessionResponse> {
 
 namespace share_methods {
 
-// This variant of ShareSession sends the same bytes, but does not copy the batches.
+// A zero-copy variant of the ShareSession method. The wire format is unchanged.
 using SessionResponse = WithPayloads<v1::ShareSessionResponse>;
 inline constexpr Method<v1::ShareSessionRequest, SessionResponse> kShareSessionWithPayloads{
     kShareSession.name};

@@ -7,17 +7,19 @@
 
 namespace conclave {
 
-// Tells a slow transfer from a silent peer, by samples of ClientStream::ReceivedFromServer(). Not
-// thread-safe.
+// Distinguishes a slow transfer from a silent peer, by samples of
+// ClientStream::ReceivedFromServer(). Not thread-safe.
 class TransferMeter {
  public:
-  // Pings and heartbeats bring fewer bytes than this between two samples.
+  // The minimum bytes between two samples that count as a transfer. Pings and heartbeats alone stay
+  // below it.
   static constexpr uint64_t kMinBytes = 4 << 10;
 
   // Returns true if data has arrived since the previous sample; false for the first sample.
   bool Sample(uint64_t received_bytes) {
     const std::optional<uint64_t> before = std::exchange(last_, received_bytes);
-    // The number falls if one of several connections was closed, which says nothing about the rest.
+    // The total falls when one of several connections closes. The remaining connections may still
+    // be receiving, so a decrease counts as progress.
     return before && (received_bytes < *before || received_bytes - *before >= kMinBytes);
   }
   bool has_sample() const { return last_.has_value(); }

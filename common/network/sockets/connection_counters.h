@@ -9,7 +9,7 @@ namespace conclave {
 // Counts the connections that were closed before their login, by the reason, for all listeners of
 // the process.
 struct ConnectionCounters {
-  // The client's address had opened too many connections in that second.
+  // The client's address had opened too many connections within one second.
   std::atomic<uint64_t> too_frequent = 0;
   // The client did not log in in time.
   std::atomic<uint64_t> timed_out = 0;

@@ -23,8 +23,7 @@ namespace {
 constexpr int kAttemptsToPickAPort = 20;
 
 absl::Status CannotListen(const Endpoint& endpoint, const std::string& why) {
-  return MakeError(v1::INVALID_CONFIG,
-                   absl::StrCat("cannot listen on ", ToString(endpoint), ": ", why));
+  return MakeError(v1::INVALID_CONFIG, "cannot listen on ", ToString(endpoint), ": ", why);
 }
 
 void SetPort(sockaddr_storage& address, uint16_t port) {

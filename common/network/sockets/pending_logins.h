@@ -26,18 +26,22 @@ namespace conclave {
 class PendingLogins {
  public:
   struct Limits {
-    // For each IPv4 address, and for each IPv6 network with a prefix of 64 bits.
+    // The limit for new connections from each IPv4 address, and from each IPv6 network with a
+    // prefix of 64 bits.
     int connections_per_second = 200;
-    // A further connection evicts the oldest one of the address that has the most.
+    // The limit for unauthenticated connections. Above it, the address with the most such
+    // connections loses its oldest connection.
     size_t connections = 256;
     std::chrono::milliseconds time{10'000};
-    // For all connections together. Above it, the connection that has sent the most is evicted.
+    // The limit for the bytes from all unauthenticated connections together. Above it, the
+    // connection that has sent the most is evicted.
     uint64_t received_bytes = 48 << 20;
-    // For each connection.
+    // The limit for the refused calls of one unauthenticated connection.
     int refused_calls = 64;
   };
 
-  // Returns nullptr if the listener serves clients without a login.
+  // Creates the tracker of a listener's unauthenticated connections; nullptr if the listener
+  // requires no login.
   static std::shared_ptr<PendingLogins> For(const ServerOptions& options, size_t connections);
 
   explicit PendingLogins(Limits limits);
@@ -45,7 +49,8 @@ class PendingLogins {
 
   // Registers a new connection. If it returns false, the caller must close the socket.
   bool Admit(int socket);
-  // Ends all limits for a connection. It is cheap enough for every call.
+  // Marks a connection as authenticated, which lifts the limits of this class. It is cheap enough
+  // to call for every request.
   void MarkLoggedIn(const std::string& peer);
   // Counts a call that has ended without a login.
   void CountRefusedCall(const std::string& peer);
@@ -77,7 +82,7 @@ class PendingLogins {
   CondVar wake_;
   Connections connections_ ABSL_GUARDED_BY(mutex_);
   std::map<std::string, int> pending_by_source_ ABSL_GUARDED_BY(mutex_);
-  // The new connections since `second_began_`.
+  // The number of new connections from each address in the current second.
   std::map<std::string, int> recent_by_source_ ABSL_GUARDED_BY(mutex_);
   SteadyTime second_began_ ABSL_GUARDED_BY(mutex_);
   bool is_stopping_ ABSL_GUARDED_BY(mutex_) = false;

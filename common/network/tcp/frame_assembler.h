@@ -17,12 +17,13 @@ namespace conclave {
 // allocated in pieces of at most 2 MiB as the bytes arrive. Not thread-safe.
 class FrameAssembler {
  public:
-  // Adds bytes that were not read into Missing().
+  // Copies received bytes into the assembler. Use Filled() instead for bytes that were read
+  // directly into the buffer from Missing().
   void Add(std::string_view bytes);
 
   // Returns the length of the next frame; nullopt if it is not known yet, or if a frame has begun.
   std::optional<uint32_t> NextLength() const;
-  // The bytes that belong to no frame yet, starting with the next length.
+  // The received bytes that belong to no frame yet. They begin with the next frame's length prefix.
   std::string_view unassigned() const { return std::string_view(backlog_).substr(used_); }
   // Begins the next frame. NextLength() must have a value that the caller has checked.
   void Begin();
@@ -42,11 +43,12 @@ class FrameAssembler {
   std::string backlog_;
   size_t used_ = 0;
   bool has_begun_ = false;
-  // The complete pieces of the current frame, the piece that is being filled, and the number of
-  // bytes for which there is no piece yet.
+  // The completely filled pieces of the current frame.
   Buffer frame_;
+  // The piece of the current frame that is being filled.
   Slice piece_;
   size_t filled_ = 0;
+  // The bytes of the current frame for which no memory is allocated yet.
   size_t unallocated_ = 0;
 };
 

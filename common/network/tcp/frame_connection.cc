@@ -7,7 +7,6 @@
 #include <cstring>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/network/sockets/connection_counters.h"
 #include "common/network/sockets/foreign_bytes.h"
@@ -149,9 +148,8 @@ absl::Status FrameConnection::CheckLength(uint32_t length) const {
   if (length > shared_.max_frame_bytes)
     return shared_.explain_length(length, received_.unassigned());
   if (!awaits_login_ || length <= kMaxFrameBytesBeforeLogin) return absl::OkStatus();
-  return MakeError(v1::INVALID_REQUEST,
-                   absl::StrCat("the client has announced a request of ", length,
-                                " bytes before its login; the limit is 64 KiB until then"));
+  return MakeError(v1::INVALID_REQUEST, "the client has announced a request of ", length,
+                   " bytes before its login; the limit is 64 KiB until then");
 }
 
 size_t FrameConnection::Receive() {

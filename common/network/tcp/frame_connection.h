@@ -53,7 +53,7 @@ class FrameConnection : public ServerStream, private SocketPoller::Watcher {
   // What all connections of a listener share. It must outlive them.
   struct Listener {
     ServerOptions options;
-    // It is nullptr if clients need no login.
+    // Limits the unauthenticated connections; nullptr if the listener requires no login.
     std::shared_ptr<PendingLogins> pending;
   };
 
@@ -71,14 +71,15 @@ class FrameConnection : public ServerStream, private SocketPoller::Watcher {
   std::string peer() const override { return peer_; }
   MonotonicTime deadline() const override { return MonotonicTime::Never(); }
   std::string caller() const override { return ""; }
-  // It is complete from the first OnMessage() on.
+  // The client's TLS credentials are available from the first OnMessage() on.
   PeerProof proof() const override { return tls_ ? tls_->proof() : PeerProof(); }
   void MarkLoggedIn() override;
 
  private:
   void OnReady(SocketPoller::Events events) override;
 
-  // Reads and delivers frames for one turn. The handler may destroy this object.
+  // Reads and delivers a limited amount of frames, so that other connections are not starved. The
+  // handler may destroy this object.
   void Read();
   void ScheduleRead();
   // Begins the next frame if its length is known. Returns false if reading cannot go on now.
@@ -87,9 +88,11 @@ class FrameConnection : public ServerStream, private SocketPoller::Watcher {
   absl::Status CheckLength(uint32_t length) const;
   // Reads from the socket once, and returns the number of bytes.
   size_t Receive();
-  // Starts TLS if the first byte asks for it. Returns false if reading cannot go on now.
+  // Starts TLS if the client's first byte begins a TLS handshake. Returns false if reading cannot
+  // go on now.
   bool ChooseProtocol();
-  // These read into the current frame and then into `ahead`, and return the number of bytes.
+  // These methods read from the socket, and return the number of bytes. They fill `missing` (the
+  // rest of the current frame) first, and then the read-ahead buffer `ahead`.
   size_t ReadPlain(std::span<char> missing, std::span<char> ahead);
   size_t ReadTls(std::span<char> missing, std::span<char> ahead);
   void Write();
@@ -105,7 +108,7 @@ class FrameConnection : public ServerStream, private SocketPoller::Watcher {
   const std::string peer_;
 
   StreamHandler* handler_ = nullptr;
-  // The id in the poller and in the budgets.
+  // Identifies this connection in the socket poller and in the memory budgets.
   uint64_t id_ = 0;
   FrameAssembler received_;
   SendQueue unsent_;

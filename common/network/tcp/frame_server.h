@@ -24,8 +24,9 @@
 namespace conclave {
 
 // Accepts TCP connections on any number of addresses, and passes each one on as a FrameConnection.
-// Each listener gives its connections to the executors in turn, and a connection stays on its
-// executor. The limits of memory and those before the login hold for all executors together.
+// Each listener gives its connections to the executors round-robin, and a connection stays on its
+// executor. The memory limits and the limits for unauthenticated connections apply to all executors
+// together.
 //
 // Call Listen() from one thread. Destroy the server after the executors have stopped, and after all
 // its connections.
@@ -33,13 +34,15 @@ class FrameServer {
  public:
   struct Options {
     size_t max_frame_bytes = 0;
-    // The limit for frames that are being received, and again for those that are being sent.
+    // The memory limit, in bytes, for frames that are being received. A separate limit of the same
+    // size applies to frames that are being sent.
     size_t buffer_bytes = 0;
-    // See FrameConnection::Shared.
+    // Returns the error for a frame that is too large, from its length and its first bytes.
     std::function<absl::Status(uint32_t length, std::string_view bytes)> explain_length;
   };
 
-  // Is called on the executor of the connection. `thread` is the index of that executor.
+  // Takes ownership of a new connection. Is called on the executor of the connection. `thread` is
+  // the index of that executor.
   using Accept = std::function<void(size_t thread, std::unique_ptr<ServerStream>)>;
 
   // There must be at least one executor.

@@ -17,9 +17,9 @@ namespace conclave {
 // Limits the memory of the frames that the connections of one executor are receiving. Only bytes
 // that have arrived count, so a client cannot take memory by announcing a length.
 //
-// Above half of the limit, new frames wait, and those that have begun must end within kPatience.
-// Above the limit, the connection with the largest frame is given up. MemoryShare says how
-// several executors share the limit.
+// Above half of the limit, new frames wait, and those that have begun must be complete within the
+// timeout kPatience. Above the limit, the connection with the largest frame is closed. MemoryShare
+// says how several executors share the limit.
 //
 // Not thread-safe; use it on `executor`, which must outlive it.
 class ReceiveBudget {
@@ -28,7 +28,7 @@ class ReceiveBudget {
 
   // The callbacks of a connection. They must not call this object.
   struct Callbacks {
-    // The frame for which the connection has waited may begin now.
+    // Called when memory is available, so that the waiting connection may receive its next frame.
     std::function<void()> on_admitted;
     // Tells the connection to drop its incomplete frame and to close. The budget no longer counts
     // the bytes of that frame.
@@ -39,12 +39,13 @@ class ReceiveBudget {
       : memory_(std::move(memory)), executor_(executor) {}
   ~ReceiveBudget();
 
-  // Returns true if the frame may begin at once. Otherwise `on_admitted` follows. `connection` is a
-  // unique id.
+  // Returns true if the connection may receive a new frame now. Otherwise `on_admitted` is called
+  // when memory is available. `connection` is a unique id.
   bool Admit(uint64_t connection, Callbacks callbacks);
   // Counts bytes that have arrived for an admitted frame. A single frame may exceed the limit.
   void Add(uint64_t connection, size_t bytes);
-  // Ends the frame or the wait of a connection, if it has one.
+  // Releases the memory of a connection's current frame, or cancels the connection's wait for
+  // memory.
   void Release(uint64_t connection);
 
   void SetLimit(size_t bytes) {

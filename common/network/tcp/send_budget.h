@@ -12,7 +12,7 @@
 namespace conclave {
 
 // Limits the bytes that the connections of one executor have not been able to send. Above the
-// limit, it gives up the connection that has the most. Not thread-safe.
+// limit, it closes the connection with the most unsent bytes. Not thread-safe.
 class SendBudget {
  public:
   explicit SendBudget(MemoryShare memory) : memory_(std::move(memory)) {}

@@ -20,13 +20,14 @@ class SendQueue {
   // Writes to a non-blocking socket until the queue is empty or the socket is full. Returns
   // UNAVAILABLE if the connection is broken.
   absl::Status WriteTo(int socket);
-  // Does the same with TLS. The session may keep unsent bytes, too.
+  // Writes through TLS until the queue is empty or the socket is full. The session may keep unsent
+  // bytes, too.
   absl::Status WriteTo(TlsSession& session);
 
   size_t bytes() const { return bytes_; }
 
  private:
-  // Passes the next bytes to the session.
+  // Passes the next queued bytes to the TLS session for encryption.
   absl::Status Encrypt(TlsSession& session);
   void RemoveFront(size_t bytes);
 

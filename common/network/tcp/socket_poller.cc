@@ -9,7 +9,6 @@
 #include <cstring>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 
 namespace conclave {
@@ -46,8 +45,8 @@ absl::StatusOr<uint64_t> SocketPoller::Add(int socket, Watcher& watcher) {
   epoll_event event = {.events = EPOLLIN | EPOLLOUT | EPOLLRDHUP | EPOLLET,
                        .data = {.u64 = ++last_id_}};
   if (epoll_ctl(epoll_.get(), EPOLL_CTL_ADD, socket, &event) != 0) {
-    return MakeError(v1::OUT_OF_RESOURCES, absl::StrCat("the kernel cannot watch another socket: ",
-                                                        std::strerror(errno)));
+    return MakeError(v1::OUT_OF_RESOURCES,
+                     "the kernel cannot watch another socket: ", std::strerror(errno));
   }
   watchers_[last_id_] = &watcher;
   return last_id_;

@@ -11,8 +11,9 @@
 
 namespace conclave {
 
-// Waits for sockets on a thread of its own, and reports on an executor when they become ready. It
-// lends its thread to the executor, so that a request usually needs no second thread.
+// Waits for sockets on a thread of its own, and reports on an executor when they become ready. The
+// polling thread may run the executor's tasks itself (see LendingScope), so that a request usually
+// needs no second thread.
 //
 // Use it on the executor, and destroy it after the executor has stopped.
 class SocketPoller {
@@ -28,7 +29,7 @@ class SocketPoller {
   class Watcher {
    public:
     virtual ~Watcher() = default;
-    // May call Remove().
+    // Called when the socket becomes ready. It may call SocketPoller::Remove().
     virtual void OnReady(Events events) = 0;
   };
 
@@ -38,7 +39,7 @@ class SocketPoller {
   // Starts to watch a socket, and returns the id for Remove(). Returns OUT_OF_RESOURCES if the
   // kernel refuses that.
   absl::StatusOr<uint64_t> Add(int socket, Watcher& watcher);
-  // Ends the calls to a watcher. Close its socket, too.
+  // Stops reporting events to a watcher. The caller must also close the watcher's socket.
   void Remove(uint64_t id) { watchers_.erase(id); }
 
  private:

@@ -41,8 +41,7 @@ absl::StatusOr<std::vector<Certificate>> ReadAuthorities(const std::string& sour
 absl::Status CheckHasNoCertificates(const std::string& directory, const char* advice) {
   for (const char* name : {kCaKeyFileName, kCaFileName, kKeyFileName, kCertFileName}) {
     if (!FileExists(FileIn(directory, name))) continue;
-    return MakeError(v1::INVALID_REQUEST,
-                     absl::StrCat(FileIn(directory, name), " already exists. ", advice));
+    return MakeError(v1::INVALID_REQUEST, FileIn(directory, name), " already exists. ", advice);
   }
   return absl::OkStatus();
 }
@@ -85,10 +84,8 @@ absl::Status CheckCanTrust(const std::string& directory, const TrustStore& trust
       chain.front().names().server_of ? TrustStore::Purpose::kServer : TrustStore::Purpose::kClient;
   if (trust.Verify(chain, purpose).ok()) return absl::OkStatus();
   return MakeError(
-      v1::INVALID_REQUEST,
-      absl::StrCat(
-          "none of these authorities has signed ", paths.cert_file,
-          ". Keep its authority until 'conclave cert renew' has replaced all certificates"));
+      v1::INVALID_REQUEST, "none of these authorities has signed ", paths.cert_file,
+      ". Keep its authority until 'conclave cert renew' has replaced all certificates");
 }
 
 }  // namespace
@@ -159,9 +156,8 @@ absl::StatusOr<Authority> Authority::Open(const std::string& directory) {
   const Certificate& own = certificates.front();
   const std::optional<ClusterId> cluster_id = own.names().authority_of;
   if (!cluster_id || !own.BelongsTo(key)) {
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat(ca_file, " and ", key_file,
-                                  " are not a pair that 'conclave cert authority' has created"));
+    return MakeError(v1::INVALID_CONFIG, ca_file, " and ", key_file,
+                     " are not a pair that 'conclave cert authority' has created");
   }
   RETURN_IF_ERROR(own.CheckDates(ca_file));
   std::vector<Certificate> signers;
@@ -216,17 +212,15 @@ absl::Status Authority::Renew(const std::string& directory, const std::vector<st
   };
   if (chain.front().is_authority() || std::ranges::none_of(state_->signers, has_signed)) {
     return MakeError(
-        v1::INVALID_REQUEST,
-        absl::StrCat(
-            paths.cert_file, " was not issued by the authority in ", state_->directory,
-            " or by the one that it replaces. Use its own authority, or create a new certificate"));
+        v1::INVALID_REQUEST, paths.cert_file, " was not issued by the authority in ",
+        state_->directory,
+        " or by the one that it replaces. Use its own authority, or create a new certificate");
   }
   if (std::ranges::find(trusted, state_->certificate) == trusted.end()) {
-    return MakeError(
-        v1::INVALID_REQUEST,
-        absl::StrCat(paths.ca_file, " does not contain the authority in ", state_->directory,
+    return MakeError(v1::INVALID_REQUEST, paths.ca_file, " does not contain the authority in ",
+                     state_->directory,
                      ". First let all nodes and clients trust both authorities, with 'conclave "
-                     "cert trust'"));
+                     "cert trust'");
   }
   CertificateNames names = chain.front().names();
   if (!hosts.empty() && !names.node && !names.server_of) {

@@ -31,7 +31,7 @@ class Authority {
   static absl::StatusOr<Authority> Create(const std::string& directory, ClusterId cluster_id,
                                           Duration lifetime = kAuthorityLifetime);
   // Creates a new authority for the cluster of `previous`, which is the directory or the ca.crt of
-  // an older one. The new authority can renew the certificates of the older one.
+  // an older authority. The new authority can renew the certificates of the older authority.
   static absl::StatusOr<Authority> CreateSuccessor(const std::string& directory,
                                                    const std::string& previous,
                                                    Duration lifetime = kAuthorityLifetime);
@@ -70,7 +70,7 @@ class Authority {
 
 // Replaces ca.crt in each of the TLS directories by exactly these authorities. Each is the
 // directory of an authority, or a PEM file. Changes nothing if the certificate in one of the
-// directories would lose its authority.
+// directories would no longer be trusted.
 absl::Status TrustAuthorities(const std::vector<std::string>& directories,
                               const std::vector<std::string>& authorities);
 

@@ -10,7 +10,6 @@
 #include <ctime>
 
 #include "absl/strings/escaping.h"
-#include "absl/strings/str_cat.h"
 #include "common/base/bytes/printable.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
@@ -107,16 +106,13 @@ absl::Status Certificate::CheckDates(const std::string& path) const {
   const WallTime now = CertificateClockNow();
   if (now >= not_after()) {
     return MakeError(
-        v1::INVALID_CONFIG,
-        absl::StrCat(
-            "the certificate in ", path, " expired at ", CertificateTimeText(not_after()),
-            is_authority() ? "; replace the authority" : "; renew it with 'conclave cert renew'"));
+        v1::INVALID_CONFIG, "the certificate in ", path, " expired at ",
+        CertificateTimeText(not_after()),
+        is_authority() ? "; replace the authority" : "; renew it with 'conclave cert renew'");
   }
   if (now >= not_before()) return absl::OkStatus();
-  return MakeError(
-      v1::INVALID_CONFIG,
-      absl::StrCat("the certificate in ", path, " is not valid before ",
-                   CertificateTimeText(not_before()), "; check the clock of this machine"));
+  return MakeError(v1::INVALID_CONFIG, "the certificate in ", path, " is not valid before ",
+                   CertificateTimeText(not_before()), "; check the clock of this machine");
 }
 
 std::string Certificate::Id() const {

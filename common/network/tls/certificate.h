@@ -36,9 +36,10 @@ class Certificate {
   WallTime not_before() const;
   WallTime not_after() const;
   bool is_authority() const;
-  // Returns 48 hexadecimal digits of a hash of the signed part. The usual fingerprint includes
-  // the signature, and anybody can turn an ECDSA signature into another valid one. The result is
-  // empty if OpenSSL cannot encode the certificate.
+  // Returns the id for revocations: a hash of the certificate's signed part, as 48 hexadecimal
+  // digits. The usual fingerprint also covers the signature. Anybody can turn an ECDSA signature
+  // into a different valid signature, and could thus evade a revocation by fingerprint. The result
+  // is empty if OpenSSL cannot encode the certificate.
   std::string Id() const;
 
   // Returns INVALID_CONFIG, with `path` in the message, if the certificate is not valid now.
@@ -59,7 +60,7 @@ class Certificate {
 
 std::string ToPem(const std::vector<Certificate>& certificates);
 
-// The present time of the clock against which OpenSSL checks certificates.
+// The current time of the clock against which OpenSSL checks certificates.
 WallTime CertificateClockNow();
 // Returns a text such as "2027-03-01 12:00:00 UTC".
 std::string CertificateTimeText(WallTime time);

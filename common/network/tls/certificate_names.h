@@ -17,7 +17,8 @@ namespace conclave {
 struct CertificateNames {
   // Sets the field that `uri` stands for. Ignores the URIs of other systems.
   void AddUri(std::string_view uri);
-  // Returns the URI for the field that is set; empty for an ordinary user.
+  // Returns the conclave:// URI that identifies the certificate's owner; empty for an ordinary
+  // user.
   std::string Uri() const;
   // Returns a text for operators, such as "broker 3 of cluster …" or "user ada".
   std::string ToString() const;
@@ -27,11 +28,12 @@ struct CertificateNames {
 
   // Empty if the subject has no common name, several, or one with control characters.
   std::string common_name = {};
-  // At most one of these four is set.
+  // At most one of `node`, `admin_of`, `authority_of` and `server_of` is set.
   std::optional<NodeName> node = std::nullopt;
   std::optional<ClusterId> admin_of = std::nullopt;
   std::optional<ClusterId> authority_of = std::nullopt;
-  // The owner is a server that is not a node, such as the web console. It cannot log in.
+  // The cluster id, if the certificate belongs to a server that is not a node, such as the web
+  // console. Such a certificate cannot be used to log in.
   std::optional<ClusterId> server_of = std::nullopt;
   // Host names and IP addresses.
   std::vector<std::string> hosts = {};

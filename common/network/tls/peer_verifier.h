@@ -20,11 +20,12 @@ class PeerVerifier {
  public:
   PeerVerifier();
 
-  // Sets the authorities, also for PeerCertificate::is_valid of earlier results. It must be called
-  // before Identify().
+  // Sets the trusted CAs. The change also affects the validity of certificates that were verified
+  // earlier. It must be called before Identify().
   void SetMaterial(std::shared_ptr<const TlsMaterial> material);
 
-  // See TlsFiles::Identify().
+  // Verifies a client's certificate chain, and returns the client's identity; see
+  // TlsFiles::Identify().
   std::shared_ptr<const PeerCertificate> Identify(std::string_view pem,
                                                   std::string_view intermediates_pem);
 
@@ -33,11 +34,13 @@ class PeerVerifier {
   class Validity;
   std::shared_ptr<const PeerCertificate> Verify(const std::string& chain_pem) const;
 
-  // The results share it, because they may outlive this object.
+  // The results of Identify() share ownership of the authorities, because they may outlive this
+  // verifier.
   const std::shared_ptr<Authorities> authorities_;
   Mutex mutex_;
   uint64_t cached_version_ ABSL_GUARDED_BY(mutex_) = 0;
-  // The key is only the client's own certificate. A resumed session has no intermediate ones.
+  // Caches verified certificates. The map key omits the intermediate certificates, because a
+  // resumed TLS session does not provide them.
   std::map<std::string, std::shared_ptr<const PeerCertificate>, std::less<>> verified_
       ABSL_GUARDED_BY(mutex_);
 };

@@ -10,7 +10,6 @@
 #include <filesystem>
 
 #include "absl/cleanup/cleanup.h"
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/process/file_descriptor.h"
@@ -21,13 +20,12 @@ namespace {
 constexpr off_t kMaxPemBytes = 4 << 20;
 
 absl::Status CannotRead(const std::string& path, const char* reason) {
-  return WithCause(MakeError(v1::INVALID_CONFIG, absl::StrCat("cannot read ", path, ": ", reason)),
+  return WithCause(MakeError(v1::INVALID_CONFIG, "cannot read ", path, ": ", reason),
                    v1::Error::FILE_UNREADABLE);
 }
 
 absl::Status CannotWrite(const std::string& path, int error = errno) {
-  return MakeError(v1::STORAGE_ERROR,
-                   absl::StrCat("cannot write ", path, ": ", std::strerror(error)));
+  return MakeError(v1::STORAGE_ERROR, "cannot write ", path, ": ", std::strerror(error));
 }
 
 std::string DirectoryOfFile(const std::string& path) {

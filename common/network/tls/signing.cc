@@ -39,11 +39,9 @@ absl::StatusOr<std::string> AlternativeNamesOf(const CertificateNames& names) {
     const OpenSslPtr<ASN1_OCTET_STRING, ASN1_OCTET_STRING_free> address(
         a2i_IPADDRESS(host.c_str()));
     if (host == "0.0.0.0" || host == "::" || (address == nullptr && !IsHostName(host))) {
-      return MakeError(
-          v1::INVALID_REQUEST,
-          absl::StrCat("'", Printable(host),
+      return MakeError(v1::INVALID_REQUEST, "'", Printable(host),
                        "' is not a host name or an IP address at which others can "
-                       "reach a server. Give the host to which they connect, without a port"));
+                       "reach a server. Give the host to which they connect, without a port");
     }
     absl::StrAppend(&text, text.empty() ? "" : ",", address == nullptr ? "DNS:" : "IP:", host);
   }
@@ -58,10 +56,9 @@ absl::Status SetCommonName(X509* certificate, const std::string& name) {
     return absl::OkStatus();
   }
   ERR_clear_error();
-  return MakeError(v1::INVALID_REQUEST,
-                   absl::StrCat("'", Printable(name),
-                                "' cannot be the name in a certificate. A name has 1 to 64 "
-                                "printable characters"));
+  return MakeError(v1::INVALID_REQUEST, "'", Printable(name),
+                   "' cannot be the name in a certificate. A name has 1 to 64 "
+                   "printable characters");
 }
 
 const char* ExtendedKeyUsageOf(const CertificateNames& names) {

@@ -24,7 +24,7 @@ struct TlsMaterial;
 // Load(). The transport then notices new files within two seconds.
 class TlsFiles {
  public:
-  // A further condition for the files. It is called at the start and for each change.
+  // An additional validation of the TLS files. It runs at the first load and after each change.
   using Check = std::function<absl::Status(const TlsMaterial&)>;
 
   // Reads and checks the files. Returns INVALID_CONFIG with the path and the reason, for example
@@ -40,7 +40,7 @@ class TlsFiles {
   std::shared_ptr<const TlsMaterial> material() const;
   // A number that grows whenever material() changes.
   uint64_t version() const { return version_; }
-  // Why the present files cannot be used; empty if they are in use.
+  // Why the current files cannot be used; empty if they are in use.
   std::string problem() const;
   const TlsPaths& paths() const { return paths_; }
 

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/network/tls/openssl_support.h"
@@ -26,9 +25,8 @@ absl::StatusOr<std::vector<Certificate>> ParseAuthorities(const std::string& pem
   if (path.empty()) return std::vector<Certificate>();
   ASSIGN_OR_RETURN(auto authorities, Certificate::ParseAll(pem, path));
   if (std::ranges::none_of(authorities, &Certificate::is_authority)) {
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat(path, " contains no authority, but the certificate of ",
-                                  authorities.front().names().ToString(), "; use the file ca.crt"));
+    return MakeError(v1::INVALID_CONFIG, path, " contains no authority, but the certificate of ",
+                     authorities.front().names().ToString(), "; use the file ca.crt");
   }
   // An expired authority may stay in the file beside a valid one.
   const auto is_valid = [&](const Certificate& each) { return each.CheckDates(path).ok(); };
@@ -50,8 +48,8 @@ absl::Status MakeServerContext(TlsMaterial& material, const PrivateKey& key,
     is_usable = SSL_CTX_add1_chain_cert(context, material.chain[i].native());
   }
   if (!is_usable) {
-    return MakeError(v1::INVALID_CONFIG, absl::StrCat("OpenSSL refuses the certificate in ",
-                                                      paths.cert_file, ": ", TakeOpenSslError()));
+    return MakeError(v1::INVALID_CONFIG, "OpenSSL refuses the certificate in ", paths.cert_file,
+                     ": ", TakeOpenSslError());
   }
   // The names let a client with several certificates choose the right one.
   for (const auto* list : {&material.authorities, &material.client_authorities}) {
@@ -74,10 +72,9 @@ absl::Status ParseOwnCertificate(const TlsTexts& texts, const TlsPaths& paths,
   ASSIGN_OR_RETURN(material.chain, Certificate::ParseAll(texts.cert, paths.cert_file));
   ASSIGN_OR_RETURN(const PrivateKey key, PrivateKey::Parse(texts.key, paths.key_file));
   if (!material.chain.front().BelongsTo(key)) {
-    return MakeError(
-        v1::INVALID_CONFIG,
-        absl::StrCat("the key in ", paths.key_file, " does not belong to the certificate in ",
-                     paths.cert_file, "; copy both files from the same directory"));
+    return MakeError(v1::INVALID_CONFIG, "the key in ", paths.key_file,
+                     " does not belong to the certificate in ", paths.cert_file,
+                     "; copy both files from the same directory");
   }
   RETURN_IF_ERROR(material.chain.front().CheckDates(paths.cert_file));
   material.key_pem = key.ToPem();
@@ -101,9 +98,8 @@ absl::StatusOr<TlsTexts> TlsTexts::Read(const TlsPaths& paths) {
 absl::StatusOr<std::shared_ptr<const TlsMaterial>> TlsMaterial::Parse(const TlsTexts& texts,
                                                                       const TlsPaths& paths) {
   if (paths.cert_file.empty() != paths.key_file.empty()) {
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat("a certificate and its key are needed together, but only ",
-                                  paths.cert_file, paths.key_file, " is given"));
+    return MakeError(v1::INVALID_CONFIG, "a certificate and its key are needed together, but only ",
+                     paths.cert_file, paths.key_file, " is given");
   }
   auto material = std::make_shared<TlsMaterial>();
   ASSIGN_OR_RETURN(material->authorities, ParseAuthorities(texts.ca, paths.ca_file));

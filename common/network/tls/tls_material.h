@@ -32,13 +32,14 @@ struct TlsMaterial {
   static absl::StatusOr<std::shared_ptr<const TlsMaterial>> Parse(const TlsTexts& texts,
                                                                   const TlsPaths& paths);
 
-  // The certificates of the three files. Each list is empty if its file is not given.
+  // The certificates of `ca_file`, `client_ca_file` and `cert_file`. Each list is empty if its file
+  // is not given.
   std::vector<Certificate> authorities;
   std::vector<Certificate> client_authorities;
   std::vector<Certificate> chain;
   std::string key_pem;
   TrustStore cluster_trust;
-  // It has `authorities` and `client_authorities`.
+  // Trusts both `authorities` and `client_authorities`.
   TrustStore user_trust;
   // The settings for TlsSession; nullptr without a certificate.
   std::shared_ptr<ssl_ctx_st> server_context;

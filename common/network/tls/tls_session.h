@@ -40,7 +40,7 @@ class TlsSession {
   // Encrypts bytes, and keeps them until Flush() has sent them. Call it only if
   // is_established(). Returns UNAVAILABLE if the session is broken.
   absl::Status Write(std::string_view bytes);
-  // Makes room for the records of this many bytes, so that Write() need not move earlier ones.
+  // Reserves buffer space for encrypting this many bytes, so that Write() need not reallocate.
   void Reserve(size_t bytes) { unsent_.reserve(unsent_.size() + bytes + bytes / 64 + 64); }
   // Queues the TLS alert close_notify.
   void WriteEnd();
@@ -53,7 +53,8 @@ class TlsSession {
   bool has_peer_certificate() const;
   bool has_refused_certificate() const;
 
-  // At the server's end, it is complete as soon as Read() has returned bytes.
+  // The client's TLS credentials. At the server's end, they are available once Read() has returned
+  // bytes.
   const PeerProof& proof() const { return proof_; }
 
  private:
@@ -61,10 +62,10 @@ class TlsSession {
   void IdentifyClient();
 
   const int socket_;
-  // It is nullptr at the client's end.
+  // The server's certificate, key and trusted CAs; nullptr at the client's end.
   const std::shared_ptr<TlsFiles> files_;
   ssl_st* const ssl_;
-  // OpenSSL appends its records here, so that one system call sends many of them.
+  // OpenSSL appends its TLS records here, so that one system call sends many of them.
   std::string unsent_;
   size_t sent_ = 0;
   PeerProof proof_;

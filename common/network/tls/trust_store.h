@@ -21,8 +21,7 @@ class TrustStore {
   explicit TrustStore(const std::vector<Certificate>& authorities);
 
   // Verifies the first certificate of `chain`; the others are intermediate authorities. Returns the
-  // time at which the first certificate on the path expires. The error is INVALID_CONFIG with
-  // OpenSSL's reason.
+  // earliest expiry time in the verified chain. The error is INVALID_CONFIG with OpenSSL's reason.
   absl::StatusOr<WallTime> Verify(const std::vector<Certificate>& chain, Purpose purpose) const;
 
   x509_store_st* native() const { return store_.get(); }

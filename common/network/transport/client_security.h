@@ -11,7 +11,7 @@ class TlsFiles;
 
 // How a transport protects its outgoing calls, and how it logs in. By default it does neither.
 struct ClientSecurity {
-  // The authorities of the servers, and optionally the client's certificate; see
+  // The CAs that the client trusts, and optionally the client's certificate; see
   // common/network/tls.
   std::shared_ptr<TlsFiles> tls = nullptr;
   // The transport prefers TLS, but also connects to servers that do not offer it. Nodes with

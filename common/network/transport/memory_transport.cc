@@ -48,8 +48,7 @@ class MemoryNetwork::Impl : public std::enable_shared_from_this<MemoryNetwork::I
     if (address.port == 0) address.port = next_port_++;
     const std::string chosen = ToString(address);
     if (servers_.count(chosen) > 0) {
-      return MakeError(v1::INVALID_CONFIG,
-                       absl::StrCat("cannot listen on ", chosen, ": the port is in use"));
+      return MakeError(v1::INVALID_CONFIG, "cannot listen on ", chosen, ": the port is in use");
     }
     auto listening = std::make_shared<Listening>();
     listening->node = node;

@@ -19,8 +19,8 @@ struct PeerCertificate {
   std::string common_name = {};
   // The whole subject, as Kafka writes it.
   std::string subject = {};
-  // Only an authority of the cluster can certify these two (docs/decisions/0050). They may still
-  // name another cluster than the one of this node.
+  // `node` and `admin_of` are set only if one of the cluster's own CAs has signed the certificate
+  // (docs/decisions/0050). Their cluster id may still differ from this node's cluster id.
   std::optional<NodeName> node = std::nullopt;
   std::optional<ClusterId> admin_of = std::nullopt;
   // Returns false after a certificate of the chain has expired, or after its authority has been
@@ -33,7 +33,7 @@ struct PeerCertificate {
 // What a client has presented to prove who it is.
 struct PeerProof {
   bool is_encrypted = false;
-  // Is nullptr if the client has shown none.
+  // Is nullptr if the client has presented no certificate.
   std::shared_ptr<const PeerCertificate> certificate = nullptr;
   // The header "authorization": "Basic …" or "Bearer …". It is a secret, and is not verified yet.
   std::string authorization = {};

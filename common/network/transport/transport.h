@@ -95,13 +95,13 @@ class ServerStream : public Stream {
   // The time until which the client waits; Never() if it has set no deadline.
   virtual MonotonicTime deadline() const = 0;
 
-  // The value of CallOptions::caller that the client has sent.
+  // Describes the original client of a forwarded request; see CallOptions::caller.
   virtual std::string caller() const = 0;
 
-  // What the client has presented. Read it after the stream was accepted.
+  // The credentials that the client has presented. Read them after the stream was accepted.
   virtual PeerProof proof() const { return {}; }
 
-  // Reports that the client has logged in, which ends the limits for unknown clients on its
+  // Reports that the client has logged in, which ends the limits for unauthenticated clients on its
   // connection (docs/security.md).
   virtual void MarkLoggedIn() {}
 };
@@ -109,8 +109,8 @@ class ServerStream : public Stream {
 // Takes ownership of a new stream. Called on the method's executor.
 using StreamAcceptor = std::function<void(std::unique_ptr<ServerStream>)>;
 
-// A server may have several entries with the same name, each with its own executor; see
-// ChooseExecutor().
+// An RPC method that a server offers. A server may have several entries with the same name, each
+// with its own executor; see ChooseExecutor().
 struct ServerMethod {
   // The name as gRPC writes it: "/package.Service/Method".
   std::string name;
@@ -119,8 +119,8 @@ struct ServerMethod {
   StreamAcceptor accept;
 };
 
-// Returns which of the `count` entries of a method gets a call. That is the one that
-// CallOptions::shard names. Without a shard, all calls of a connection get the same entry.
+// Chooses which of a method's `count` executors handles a call, and returns its index. `shard`
+// decides if it is set. Otherwise all calls of a connection go to the same executor.
 inline size_t ChooseExecutor(size_t count, std::optional<uint32_t> shard, const std::string& peer) {
   if (count == 1) return 0;
   return (shard ? *shard : std::hash<std::string>()(peer)) % count;
@@ -128,21 +128,23 @@ inline size_t ChooseExecutor(size_t count, std::optional<uint32_t> shard, const 
 
 class TlsFiles;
 
-// How a server treats its clients. By default it has no TLS, and no limits for unknown clients.
+// How a server treats its clients. By default it has no TLS, and no limits for unauthenticated
+// clients.
 struct ServerOptions {
   // The certificate of the listener, and the authorities of its clients; see common/network/tls.
   std::shared_ptr<TlsFiles> tls = nullptr;
-  // A server with `tls` also serves clients without TLS, on the same port.
+  // If true, a server with `tls` also serves clients without TLS, on the same port.
   bool accepts_plain_text = false;
-  // The clients of a server without `tls` must log in. Until then they have the same limits as
-  // those of a server with `tls`.
+  // If true, clients must log in even though the server has no TLS. The limits for unauthenticated
+  // connections then apply.
   bool needs_login_without_tls = false;
   // The limit for new connections from one address, if clients must log in.
   int connections_per_second = 200;
   // Returns an acceptor that passes only the streams of logged-in clients to `accept`, which runs
   // on the executor. The server uses it for reflection. Empty: the server refuses reflection.
   std::function<StreamAcceptor(StreamAcceptor accept, Executor&)> require_login = nullptr;
-  // The server refuses calls whose CallOptions::node differs from this. Empty: it accepts all.
+  // The label of this node, such as "broker 3". The server refuses calls that are meant for another
+  // node (CallOptions::node). Empty: it accepts all calls.
   std::string node = {};
 };
 
@@ -157,8 +159,9 @@ class Server {
   virtual void SetServing(bool serving) = 0;
 };
 
-// The value of CallOptions::connection for the calls that a node makes for its clients. They can be
-// many, so they must not share a connection with sessions, leases and replication.
+// Selects a separate connection (CallOptions::connection) for the calls that a node makes for its
+// clients. These calls can be numerous, and would delay sessions, leases and replication on a
+// shared connection.
 inline constexpr int kConnectionForClients = -1;
 
 struct CallOptions {
@@ -169,7 +172,8 @@ struct CallOptions {
   std::string caller = {};
   // The shard of a broker that should get a replication stream.
   std::optional<uint32_t> shard = {};
-  // Calls with different numbers use different connections, so that several threads can serve them.
+  // Selects one of the connections to the endpoint. Calls with different numbers use different
+  // connections, so that several threads can serve them.
   int connection = 0;
   // The node for which the call is meant; see NodeLabel(). Empty: any node. If another node has the
   // address, the call fails without effect, and a later call resolves the host name again.

@@ -4,7 +4,6 @@
 
 #include <optional>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/fs/posix_file_system.h"
@@ -30,10 +29,8 @@ absl::Status CheckDirectory(const std::string& directory, NodeName& name) {
   }
   ASSIGN_OR_RETURN(const Identity identity, OpenIdentity(fs, directory, name.role, name.id));
   if (!name.cluster_id.IsNone() && name.cluster_id != identity.cluster_id) {
-    return MakeError(
-        v1::INVALID_CONFIG,
-        absl::StrCat("data.dirs: ", directory,
-                     " was formatted for another cluster than the directories before it"));
+    return MakeError(v1::INVALID_CONFIG, "data.dirs: ", directory,
+                     " was formatted for another cluster than the directories before it");
   }
   name.cluster_id = identity.cluster_id;
   return ReadStoredLevel(fs, directory, ThisRelease()).status();

@@ -26,10 +26,9 @@ void NodeInspection::Inspect(const v1::InspectNodeRequest& request,
   v1::InspectNodeResponse response;
   response.set_name(absl::StrCat(RoleName(name_.role), " ", name_.id));
   if (!request.cluster_id().empty() && request.cluster_id() != name_.cluster_id.ToBytes()) {
-    return respond(
-        MakeError(v1::INCONSISTENT_CLUSTER_ID,
-                  absl::StrCat(response.name(), " belongs to cluster ", name_.cluster_id.ToString(),
-                               ", but the request is for another cluster")));
+    return respond(MakeError(v1::INCONSISTENT_CLUSTER_ID, response.name(), " belongs to cluster ",
+                             name_.cluster_id.ToString(),
+                             ", but the request is for another cluster"));
   }
   response.set_version(ThisRelease().version);
   response.set_uptime_ms((clock_.Now() - started_at_).milliseconds());

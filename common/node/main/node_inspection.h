@@ -16,11 +16,11 @@ namespace conclave {
 // this object. Destroy it after all executors have stopped.
 class NodeInspection {
  public:
-  // Adds the method to `table`. It runs on `executor`.
+  // Adds the InspectNode method to `table`. It runs on `executor`.
   NodeInspection(const NodeName& name, const Settings& settings, Executor& executor,
                  MethodTable& table);
 
-  // Requests for metrics get NOT_READY before this call.
+  // Sets the source of the node's metrics. Until then, requests for metrics get NOT_READY.
   void SetMonitoring(const Monitoring& monitoring) { monitoring_ = &monitoring; }
 
  private:

@@ -31,8 +31,8 @@ class Monitoring {
     Executor& executor;
     // Adds the part's metrics. Called on the executor, so it must not block.
     std::function<void(MetricSamples&)> collect;
-    // Adds metrics that are only known later, and then calls the function; may be empty. Called on
-    // the executor after `collect`.
+    // Adds metrics that are collected asynchronously, and then calls the callback; may be empty.
+    // Called on the executor after `collect`.
     std::function<void(MetricSamples&, std::function<void()>)> collect_later = nullptr;
     // Adds the metrics of each partition of the named topic, and then calls the function; may be
     // empty. Called on the executor.
@@ -45,8 +45,8 @@ class Monitoring {
   struct Protection {
     static Protection AllowAll();
 
-    // Decides whether a client may read the metrics. It calls the function once, on any thread.
-    // Empty: nobody may.
+    // Decides whether a client may read the metrics. It calls the function once, on any thread. If
+    // `authorize` is empty, all clients are denied.
     std::function<void(const HttpRequest&, std::function<void(absl::Status)>)> authorize = nullptr;
     // /readyz needs no login. If this is true, its response does not say why the node is not ready.
     bool hides_reasons = false;
@@ -60,7 +60,7 @@ class Monitoring {
         own_metrics_(std::move(own_metrics)),
         why_not_ready_(std::move(why_not_ready)) {}
 
-  // Call this before the first request.
+  // Sets the access control for the HTTP endpoints. Call this before the first request.
   void Protect(Protection protection) { protection_ = std::move(protection); }
 
   void Handle(const HttpRequest& request, HttpServer::Respond respond) const;
@@ -68,14 +68,14 @@ class Monitoring {
   void CollectMetrics(std::function<void(std::string)> done) const;
 
  private:
-  // Must call the function when the visit is finished.
+  // Processes one source, and must call the callback when it has finished.
   using Visit = std::function<void(const Source&, std::function<void()>)>;
   // Calls `visit` for each source on its executor, one after the other, and then `done`.
   void VisitSources(size_t next, Visit visit, std::function<void()> done) const;
   void CollectFromSources(std::function<void(std::shared_ptr<MetricSamples>)> done) const;
   void ServeMetrics(HttpServer::Respond respond) const;
   void ServePartitions(const HttpRequest& request, HttpServer::Respond respond) const;
-  // Adds the partitions of the topics, one topic after the other, and then responds.
+  // Adds the partition metrics of the topics, one topic after the other, and then responds.
   void AddPartitions(std::shared_ptr<std::set<std::string>> topics,
                      std::shared_ptr<MetricSamples> samples, HttpServer::Respond respond) const;
 

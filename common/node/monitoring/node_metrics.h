@@ -21,10 +21,10 @@ void AddMetadataIndex(LogIndex index, MetricSamples& samples);
 void AddDiskSize(uint64_t total_bytes, MetricSamples& samples);
 // Adds the size of the disk that contains `data_dir`. Thread-safe.
 void AddDiskSize(const std::string& data_dir, MetricSamples& samples);
-// Adds the free bytes on that disk.
+// Adds the free bytes on the node's data disk.
 void AddFreeDiskSpace(uint64_t free_bytes, MetricSamples& samples);
 
-// Returns the definitions of these metrics, for docs/metrics.md.
+// Returns the definitions of the metrics that all nodes have, for docs/metrics.md.
 std::span<const Metric* const> NodeMetrics();
 
 }  // namespace conclave

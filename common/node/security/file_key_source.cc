@@ -5,7 +5,6 @@
 #include <fstream>
 #include <sstream>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/bytes/utf8.h"
 #include "common/base/error/error.h"
 
@@ -25,8 +24,8 @@ absl::Status ReadKeys(const std::string& path, TokenVerifier& verifier, std::str
     LOG_IF(INFO, loaded.ok()) << "loaded the keys of the OIDC provider from " << path;
   }
   if (!loaded.ok()) {
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat("cannot use oidc.keys.file ", path, ": ", loaded.message()));
+    return MakeError(v1::INVALID_CONFIG, "cannot use oidc.keys.file ", path, ": ",
+                     loaded.message());
   }
   current = text.str();
   return absl::OkStatus();

@@ -19,7 +19,7 @@ class KeySource {
   virtual void Poll() = 0;
 
   virtual const TokenVerifier& verifier() const = 0;
-  // Adds the present problems.
+  // Adds the current errors in loading the keys to `security`.
   virtual void Describe(v1::NodeSecurity& security) const = 0;
 };
 

@@ -27,13 +27,14 @@
 
 namespace conclave::security {
 
-// The gate of a node's process, with its threads and files: the audit log and the keys of the OIDC
-// provider. Thread-safe. Call Stop() before the node's executors are destroyed, and destroy this
-// object after they have stopped.
+// Owns a node's authentication and authorization (NodeGate), with its threads and files: the audit
+// log and the keys of the OIDC provider. Thread-safe. Call Stop() before the node's executors are
+// destroyed, and destroy this object after they have stopped.
 class SecurityRuntime {
  public:
   // Returns an error that names the file if the audit log or the keys cannot be used. With TLS, it
-  // also closes `data_dirs` to other users of the machine. There must be at least one.
+  // also makes `data_dirs` inaccessible to other users of the machine. `data_dirs` must not be
+  // empty.
   static absl::StatusOr<std::unique_ptr<SecurityRuntime>> Start(
       const SecurityConfig& config, const NodeName& node, const std::vector<std::string>& data_dirs,
       const Clock& clock);
@@ -47,7 +48,7 @@ class SecurityRuntime {
   const std::shared_ptr<NodeGate>& gate() const { return gate_; }
   // Lets only clients with Describe on the cluster read the metrics. The result uses this object.
   Monitoring::Protection MonitoringProtection();
-  // Adds everything except the certificates.
+  // Adds the node's security state to `security`. NodeTls adds the certificates.
   void Describe(v1::NodeSecurity& security) const;
   void AddMetrics(MetricSamples& samples) const;
 
@@ -66,7 +67,7 @@ class SecurityRuntime {
   std::unique_ptr<KeySource> keys_;
   std::shared_ptr<NodeGate> gate_;
   mutable Mutex mutex_;
-  // The number of denials at the end of each period of the last minute.
+  // Periodic samples of the counter of denied requests, covering the last minute.
   std::deque<uint64_t> earlier_denials_ ABSL_GUARDED_BY(mutex_) = {0};
 };
 

@@ -14,8 +14,8 @@ namespace conclave {
 
 // These functions return INVALID_CONFIG with what the operator should do.
 
-// Refuses a listener beyond loopback on a node that has neither `tls.dir` nor `security.insecure`,
-// and wrong names in `tls.listener.dirs`.
+// Returns an error if a listener has a non-loopback address, unless `tls.dir` or
+// `security.insecure` is set. Also checks the listener names in `tls.listener.dirs`.
 absl::Status CheckListeners(const SecurityConfig& config,
                             const std::vector<NodeListener>& listeners);
 

@@ -105,10 +105,8 @@ absl::Status NodeTls::Load(const NodeName& node, const std::vector<NodeListener>
     auto files = TlsFiles::Load(paths, check);
     if (is_default && CauseOf(files.status()) == v1::Error::FILE_UNREADABLE) {
       return MakeError(
-          v1::INVALID_CONFIG,
-          absl::StrCat(
-              files.status().message(),
-              ". tls.dir needs the files ca.crt, tls.crt and tls.key from 'conclave cert node'"));
+          v1::INVALID_CONFIG, files.status().message(),
+          ". tls.dir needs the files ca.crt, tls.crt and tls.key from 'conclave cert node'");
     }
     ASSIGN_OR_RETURN(files_[name], std::move(files));
     LogFilesInUse(*files_[name]);

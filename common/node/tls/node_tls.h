@@ -25,7 +25,8 @@ namespace conclave {
 // The certificates of one node. If it has any, a thread reloads them every second. Thread-safe.
 class NodeTls {
  public:
-  // Applies the checks of node_checks.h, and loads the files. New files must pass the same checks.
+  // Loads the node's TLS files, and validates them (node_checks.h). Each reload validates them
+  // again.
   static absl::StatusOr<std::unique_ptr<NodeTls>> Create(
       const SecurityConfig& config, const NodeName& node,
       const std::vector<NodeListener>& listeners);
@@ -36,8 +37,9 @@ class NodeTls {
   // Returns how the node connects to other nodes.
   ClientSecurity client_security() const;
 
-  // Adds to `certificates` and `file_problems`. A file with several certificates appears once, with
-  // the expiry of the certificate that the node depends on.
+  // Adds the expiry times of the certificates, and any errors in the TLS files, to `security`. A
+  // file with several certificates appears once, with the expiry of the certificate that the node
+  // depends on.
   void Describe(v1::NodeSecurity& security) const;
   void AddMetrics(MetricSamples& samples) const;
 
@@ -47,7 +49,8 @@ class NodeTls {
   void ReloadEverySecond();
 
   const SecurityConfig config_;
-  // The key is the name of a listener. Those that are missing use the files of the default one.
+  // The TLS files, by listener name. A listener without an entry uses the files of the default
+  // listener.
   std::map<std::string, std::shared_ptr<TlsFiles>> files_;
   Mutex mutex_;
   CondVar stop_;

@@ -10,12 +10,12 @@
 
 namespace conclave {
 
-// Adds the metrics of a process that serves TLS. `certificates` has the certificate that decides
-// when a file expires, by the path of the file. Thread-safe.
+// Adds the metrics of a process that serves TLS. `certificates` maps the path of each file to the
+// certificate whose expiry is reported for it. Thread-safe.
 void AddTlsMetrics(const std::map<std::string, Certificate>& certificates, bool is_reload_failing,
                    MetricSamples& samples);
 
-// The definitions of these metrics, for docs/metrics.md.
+// The definitions of the TLS metrics, for docs/metrics.md.
 std::span<const Metric* const> TlsMetrics();
 
 }  // namespace conclave

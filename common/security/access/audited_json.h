@@ -10,7 +10,8 @@ class Message;
 namespace conclave::security {
 
 // Returns a request or a response as JSON for the audit log: without secrets and unknown fields,
-// and with long texts shortened. Every item stays, so that padding cannot hide a change.
+// and with long texts shortened. Lists are never shortened, so a client cannot hide a change behind
+// many harmless items.
 std::string AuditedJson(const google::protobuf::Message& message);
 
 }  // namespace conclave::security

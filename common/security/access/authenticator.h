@@ -17,27 +17,29 @@
 
 namespace conclave::security {
 
-// Turns the proof of a client into a Login, for all protocols, and writes the outcome to the audit
-// log. A wrong proof gives AUTHENTICATION_FAILED; all other errors are retriable. `mechanism` names
-// the kind of login in the audit log. Thread-safe.
+// Turns the credentials of a client into a Login, for all protocols, and writes the outcome to the
+// audit log. Wrong credentials give AUTHENTICATION_FAILED; all other errors are retriable.
+// `mechanism` names the kind of login in the audit log. Thread-safe.
 class Authenticator {
  public:
   using Done = absl::AnyInvocable<void(absl::StatusOr<Login>)>;
 
-  // `tokens` is nullptr if the node accepts none. All three must outlive this object, and `hashing`
-  // must stop before it is destroyed.
+  // `tokens` is nullptr if the node accepts no tokens. All arguments must outlive this object, and
+  // `hashing` must stop before it is destroyed.
   Authenticator(SecurityContext& shared, Executor& hashing, const TokenVerifier* tokens)
       : shared_(shared), passwords_(shared.policy, hashing), tokens_(tokens) {}
 
   bool accepts_tokens() const { return tokens_ != nullptr; }
 
-  // Uses the header "authorization" if there is one, and otherwise the certificate. Without both,
-  // the login is anonymous. `done` is called on `executor`, possibly before this returns.
+  // Authenticates a client. Uses the header "authorization" if there is one, and otherwise the
+  // certificate. With neither, the login is anonymous. `done` is called on `executor`, possibly
+  // before this returns.
   void FromProof(const PeerProof& proof, const RequestContext& client, Executor& executor,
                  Done done);
 
   absl::StatusOr<Login> FromCertificate(const PeerProof& proof, const RequestContext& client);
-  // Returns AUTHENTICATION_FAILED if the certificate is revoked. That of a node never is.
+  // Returns AUTHENTICATION_FAILED if the certificate is revoked. A node's certificate is never
+  // treated as revoked.
   absl::Status CheckNotRevoked(const PeerCertificate& certificate) const;
   absl::StatusOr<Login> FromToken(const std::string& token, const char* mechanism,
                                   const RequestContext& client);
@@ -47,8 +49,9 @@ class Authenticator {
   // The three steps of SCRAM. When the client's proof has arrived, call BeginScram(), and wait for
   // the time that it returns. FromScram() then sets `reply` to the server's final message.
   //
-  // The first step fails while the node's metadata is outdated. Otherwise a real user would get the
-  // challenge for an unknown one, and its password would count as wrong once the metadata is there.
+  // The first step fails while the node's metadata is outdated. Otherwise a user who is missing
+  // from the stale metadata would get a fake challenge, and even the correct password would then
+  // fail.
   absl::StatusOr<v1::ScramCredential> ScramCredentialOf(const std::string& user,
                                                         v1::ScramMechanism mechanism) const;
   absl::StatusOr<Duration> BeginScram(const std::string& user, const ScramExchange& exchange,
@@ -57,7 +60,7 @@ class Authenticator {
                                   const std::string& message, const RequestContext& client,
                                   std::string& reply);
 
-  // Records a login that has failed before its proof could be checked, and returns `why`.
+  // Records a login that has failed before its credentials could be checked, and returns `why`.
   absl::Status Refuse(absl::Status why, const char* mechanism, const RequestContext& client);
 
  private:

@@ -25,10 +25,11 @@ class DeniedItems {
     RemoveFrom(items);
   }
 
-  // True if nothing is left of the request, so that the operation must not run.
+  // True if all items of the request were denied. The operation must not run then.
   bool are_all() const { return are_all_; }
 
-  // Removes the elements at the same positions from a list that has the order of the items.
+  // Removes the elements at the positions of the denied items. `items` must be parallel to the
+  // request's list of items.
   template <class Item>
   void RemoveFrom(google::protobuf::RepeatedPtrField<Item>& items) const {
     int kept = 0;

@@ -17,15 +17,15 @@
 
 namespace conclave::security {
 
-// The Gate of a broker or a controller. It does no I/O itself, so simulations can run it.
-// Thread-safe.
+// Authenticates and authorizes the clients of a broker or a controller. It does no I/O itself, so
+// simulations can run it. Thread-safe.
 class NodeGate : public Gate {
  public:
   // The objects must outlive the gate, and `hashing` must stop before the gate is destroyed.
   struct Options {
     SecurityConfig::Mode mode;
     ClusterId cluster_id;
-    // Hashes passwords. The mode kOpen uses only its clock.
+    // The executor that hashes passwords. If security is off (kOpen), only its clock is used.
     Executor& hashing;
     AuditLog* audit = nullptr;
     const TokenVerifier* tokens = nullptr;
@@ -44,12 +44,12 @@ class NodeGate : public Gate {
   PolicyStore& policy() { return shared_.policy; }
   Authenticator& authenticator() { return authenticator_; }
   const SecurityContext& shared() const { return shared_; }
-  // Makes all later requests count in clients().
+  // Enables the per-client statistics in clients() for all later requests.
   void StartCountingClients() { shared_.counts_clients = true; }
   ClientTable& clients() { return shared_.clients; }
 
  private:
-  // Replaces the client in `context` by the one whose request a node forwards.
+  // For a forwarded request, replaces the forwarding node in `context` by the original client.
   absl::Status AcceptCaller(const std::string& caller, RequestContext& context);
 
   SecurityContext shared_;

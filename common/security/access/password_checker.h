@@ -31,28 +31,31 @@ class PasswordChecker {
   // logged in.
   static constexpr double kFailureBurst = 20;
   static constexpr double kFailuresPerSecond = 2;
-  // An attempt above that rate waits for its turn, but at most this long. A right password waits,
-  // too; otherwise a client could take every delay for a wrong guess and go on at once.
+  // The longest delay of a login attempt above kFailuresPerSecond. A correct password is delayed,
+  // too. Otherwise the delay itself would reveal a wrong guess, and an attacker would not need to
+  // wait.
   static constexpr Duration kLongestDelay = Duration::Seconds(5);
-  // The limits for different passwords that wait to be hashed.
+  // The maximum number of distinct passwords that wait to be hashed: per client host, and in total.
   static constexpr size_t kMaxChecksOfHost = 32;
   static constexpr size_t kMaxChecks = 512;
 
-  // Receives the stored key of the password. Errors: AUTHENTICATION_FAILED, and OVERLOADED.
+  // Receives the SCRAM StoredKey of the password. Errors: AUTHENTICATION_FAILED, and OVERLOADED.
   using Done = absl::AnyInvocable<void(absl::StatusOr<std::string>)>;
 
   // The references must outlive this object, and `hashing` must stop before it is destroyed.
   PasswordChecker(const PolicyStore& policy, Executor& hashing);
 
-  // `done` is called before this returns, or later on `executor`.
+  // Verifies a user's password. `done` is called before this returns, or later on `executor`.
   void Check(const std::string& user, const std::string& password, const std::string& peer,
              Executor& executor, Done done);
 
   // Returns the user's credential for a mechanism, or the newest one if that is unspecified. If
-  // there is none, returns one that no password matches, and that looks the same on every broker.
+  // there is none, returns a fake credential that no password matches, and that looks the same on
+  // every broker.
   v1::ScramCredential CredentialFor(const std::string& user, v1::ScramMechanism mechanism) const;
-  // Counts an attempt as a failure, and returns how long the caller must wait before it checks the
-  // password. Returns OVERLOADED if too many wait. Call EndGoodAttempt() if the attempt succeeds.
+  // Starts a login attempt, which counts as failed until it succeeds. Returns how long the caller
+  // must wait before it checks the password. Returns OVERLOADED if too many attempts are waiting.
+  // Call EndGoodAttempt() if the attempt succeeds.
   absl::StatusOr<Duration> BeginAttempt(const std::string& user, const std::string& peer);
   void EndGoodAttempt(const std::string& user, const std::string& peer);
 
@@ -69,12 +72,12 @@ class PasswordChecker {
     v1::ScramCredential credential;
     // A hash of the credential and the password. It does not reveal the password.
     std::string digest;
-    // True if the attempt has been counted, and has waited for its turn.
+    // True if the attempt has been counted, and its rate-limit delay has passed.
     bool has_waited = false;
   };
 
-  // Returns the result if it is known at once. Otherwise stores `waiter`, which gets the result
-  // later.
+  // Starts to verify a password. Returns the result if it is known at once. Otherwise stores
+  // `waiter`, which gets the result later.
   std::optional<absl::Status> Start(const Attempt& attempt, const std::string& password,
                                     Waiter& waiter) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void StartAfter(Duration delay, Attempt attempt, std::string password, Waiter waiter);
@@ -86,8 +89,8 @@ class PasswordChecker {
   const std::string digest_key_;
   RateBuckets<std::pair<std::string, std::string>> failures_;
   Mutex mutex_;
-  // The digests of correct passwords. Each is stored alone, and once for each connection that has
-  // sent it.
+  // The digests of correct passwords. The set has one entry for each digest, and one for each pair
+  // of a digest and a connection that has sent the password.
   std::set<std::string> accepted_ ABSL_GUARDED_BY(mutex_);
   std::map<std::string, std::vector<Waiter>> waiting_ ABSL_GUARDED_BY(mutex_);
   std::multiset<std::string> waiting_hosts_ ABSL_GUARDED_BY(mutex_);

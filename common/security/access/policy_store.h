@@ -14,14 +14,15 @@ namespace conclave::security {
 // Passes the users, ACLs and quotas from a node's metadata to all its threads. Thread-safe.
 class PolicyStore {
  public:
-  // Does nothing if `security` shares all its parts with the stored value.
+  // Makes new security metadata visible to all threads. Does nothing if `security` is an unmodified
+  // copy of the stored value.
   void Publish(const SecurityMetadata& security);
   SecurityMetadata Get() const;
-  // Grows with each change, and is never 0.
+  // The version of the security metadata. It grows with each change, and is never 0.
   uint64_t version() const { return version_.load(std::memory_order_acquire); }
 
-  // While the node's metadata may be missing or old, clients get this retriable error instead of a
-  // denial, so that they ask again or elsewhere. OK: the metadata is current.
+  // Marks the node's metadata as missing or stale. Clients then get the retriable error `why`
+  // instead of a denial. Pass OK when the metadata is current again.
   void SetOutdated(absl::Status why);
   absl::Status outdated() const;
 

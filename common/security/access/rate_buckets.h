@@ -23,7 +23,8 @@ class RateBuckets {
     double burst;
   };
 
-  // Takes tokens, or returns them if `tokens` is negative. Returns how long the bucket is in debt.
+  // Takes tokens from the bucket of `key`; a negative number puts tokens back. Returns the time
+  // until the bucket's balance is no longer negative.
   Duration Take(const Key& key, Rate rate, double tokens, MonotonicTime now) {
     const MutexLock lock(mutex_);
     if (buckets_.size() >= cleanup_at_) {

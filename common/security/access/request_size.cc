@@ -2,7 +2,6 @@
 
 #include <google/protobuf/message.h>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 
 namespace conclave::security {
@@ -18,10 +17,9 @@ absl::Status CheckItemCount(const google::protobuf::Message& request) {
     const absl::string_view name = field->name();
     const bool are_partitions = name == "partitions" || name == "offsets" || name == "forgotten";
     if (are_partitions && count <= kMaxPartitions) continue;
-    return MakeError(v1::INVALID_REQUEST,
-                     absl::StrCat("the request has ", count, " ", name, ", but the limit is ",
-                                  are_partitions ? kMaxPartitions : kMaxOthers,
-                                  "; send several smaller requests"));
+    return MakeError(v1::INVALID_REQUEST, "the request has ", count, " ", name,
+                     ", but the limit is ", are_partitions ? kMaxPartitions : kMaxOthers,
+                     "; send several smaller requests");
   }
   return absl::OkStatus();
 }

@@ -161,8 +161,8 @@ absl::Status RuleGuard::LoginState() {
   Refresh();
   const Login& login = client_.login;
   const auto ended = [&](const char* why) {
-    return MakeError(v1::LOGIN_EXPIRED,
-                     absl::StrCat("the login of ", login.principal, " has ended, because ", why));
+    return MakeError(v1::LOGIN_EXPIRED, "the login of ", login.principal, " has ended, because ",
+                     why);
   };
   if (is_certificate_revoked_) return ended("its certificate has been revoked");
   switch (login.proof) {
@@ -253,14 +253,14 @@ absl::Status RuleGuard::DenyByAcls(const AclSet::Request& request) {
                            ? ". No ACL for a group can allow it, because oidc.groups.claim names "
                              "no claim of the token"
                            : "";
-  return Deny(MakeError(DenialCodeOf(request.type),
-                        absl::StrCat(client_.login.principal, " lacks the permission ", operation,
-                                     " on ", resource, ". ", advice, "'", more, groups)),
-              {.kind = AuditEvent::Kind::kDenial,
-               .operation = operation,
-               .resource = absl::StrCat(ResourceTypeName(request.type), ":",
-                                        std::string(request.name.substr(0, 255))),
-               .reason = acl ? ToText(*acl) : "no ACL allows it"});
+  return Deny(
+      MakeError(DenialCodeOf(request.type), client_.login.principal, " lacks the permission ",
+                operation, " on ", resource, ". ", advice, "'", more, groups),
+      {.kind = AuditEvent::Kind::kDenial,
+       .operation = operation,
+       .resource = absl::StrCat(ResourceTypeName(request.type), ":",
+                                std::string(request.name.substr(0, 255))),
+       .reason = acl ? ToText(*acl) : "no ACL allows it"});
 }
 
 absl::Status RuleGuard::Check(v1::AclOperation operation, v1::ResourceType type,
@@ -292,13 +292,12 @@ absl::Status RuleGuard::CheckProducer() {
   const absl::Status allowed =
       Check(v1::ACL_OPERATION_IDEMPOTENT_WRITE, v1::RESOURCE_TYPE_CLUSTER, "");
   if (ErrorCodeOf(allowed) != v1::CLUSTER_AUTHORIZATION_FAILED) return allowed;
-  return MakeError(v1::CLUSTER_AUTHORIZATION_FAILED,
-                   absl::StrCat(client_.login.principal,
-                                " may not write to any topic. An administrator can allow it with "
-                                "'conclave acl add --user ",
-                                AsArgument(UserOf(client_.login)),
-                                " --producer --topic NAME'. If such an ACL exists, another one "
-                                "denies the writes; 'conclave acl list' shows all"));
+  return MakeError(v1::CLUSTER_AUTHORIZATION_FAILED, client_.login.principal,
+                   " may not write to any topic. An administrator can allow it with "
+                   "'conclave acl add --user ",
+                   AsArgument(UserOf(client_.login)),
+                   " --producer --topic NAME'. If such an ACL exists, another one "
+                   "denies the writes; 'conclave acl list' shows all");
 }
 
 absl::Status RuleGuard::CheckRole() {
@@ -309,10 +308,9 @@ absl::Status RuleGuard::CheckRole() {
   const bool is_for_all_nodes = callers == v1::AccessRule::NODES;
   if (callers == v1::AccessRule::USERS || (node && (is_for_all_nodes || node->role == role)))
     return absl::OkStatus();
-  return MakeError(v1::CLUSTER_AUTHORIZATION_FAILED,
-                   absl::StrCat("only a ", is_for_all_nodes ? "node" : RoleName(role),
-                                " of this cluster may call ", rule_.name(), ", but the caller is ",
-                                client_.login.principal));
+  return MakeError(v1::CLUSTER_AUTHORIZATION_FAILED, "only a ",
+                   is_for_all_nodes ? "node" : RoleName(role), " of this cluster may call ",
+                   rule_.name(), ", but the caller is ", client_.login.principal);
 }
 
 absl::Status RuleGuard::CheckCall() {
@@ -345,10 +343,9 @@ absl::Status RuleGuard::CheckSize(const google::protobuf::Message& message) {
                      "the request has more than 1 MiB; send several smaller requests");
   }
   if (ChargeAudit(shared_, client_.login, 0) <= Duration()) return absl::OkStatus();
-  return Deny(MakeError(v1::OVERLOADED,
-                        absl::StrCat(client_.login.principal,
-                                     " has asked for so many changes that they would fill the "
-                                     "audit log; try again later")));
+  return Deny(MakeError(v1::OVERLOADED, client_.login.principal,
+                        " has asked for so many changes that they would fill the "
+                        "audit log; try again later"));
 }
 
 absl::Status RuleGuard::CheckMessage(const google::protobuf::Message& message) {
@@ -360,10 +357,8 @@ absl::Status RuleGuard::CheckMessage(const google::protobuf::Message& message) {
   const std::optional<int32_t> id = rule_.NodeIdIn(message);
   const std::optional<NodeName>& node = client_.login.node;
   if (!id || !node || node->id == *id) return absl::OkStatus();
-  return Deny(
-      MakeError(v1::CLUSTER_AUTHORIZATION_FAILED,
-                absl::StrCat("the caller claims the id ", *id, ", but has the certificate of ",
-                             RoleName(node->role), " ", node->id)));
+  return Deny(MakeError(v1::CLUSTER_AUTHORIZATION_FAILED, "the caller claims the id ", *id,
+                        ", but has the certificate of ", RoleName(node->role), " ", node->id));
 }
 
 bool RuleGuard::HaveAclsChanged() {

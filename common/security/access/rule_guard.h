@@ -71,12 +71,13 @@ class RuleGuard : public CallGuard {
   // Returns why the client is not logged in now; OK if it is.
   absl::Status LoginState();
   absl::Status CheckRole();
-  // Limits the work and the lines of the audit log that an ordinary user can cause.
+  // Refuses an ordinary user's request if it is too large, or if the user has added too many bytes
+  // to the audit log.
   absl::Status CheckSize(const google::protobuf::Message& message);
   AclSet::Request RequestFor(v1::AclOperation operation, v1::ResourceType type,
                              std::string_view name) const;
   absl::Status DenyByAcls(const AclSet::Request& request);
-  // Records a denial, and returns what the client gets for it.
+  // Writes a denial to the audit log. Returns `error` if security is enforced, and OK otherwise.
   absl::Status Deny(absl::Status error, AuditEvent event = {AuditEvent::Kind::kDenial});
   Duration TakeFromQuota(size_t bytes);
 
@@ -84,27 +85,28 @@ class RuleGuard : public CallGuard {
   const MethodRule& rule_;
   RequestContext client_;
   const std::string host_;
-  // The mode for this client.
+  // The security mode (open, log-only or enforced) that applies to this client.
   const SecurityConfig::Mode mode_;
-  // The meter is absent if the requests do not count. It refers to the texts in `client_` and
-  // `host_`.
+  // Updates the client statistics; absent if these requests are not counted. It refers to the texts
+  // in `client_` and `host_`.
   std::optional<ClientMeter> meter_;
 
-  // These belong to one version of the metadata.
+  // The version of the PolicyStore from which the following fields were cached.
   uint64_t version_ = 0;
   std::optional<SecurityMetadata> security_;
   std::optional<QuotaSet::Limit> quota_;
-  // ChargeRequest() finds the limit when it needs it, because most guards never do.
+  // The PolicyStore version at which `request_quota_` was cached. ChargeRequest() fills that cache
+  // lazily, because most guards never need it.
   uint64_t request_quota_version_ = 0;
   std::optional<QuotaSet::Limit> request_quota_;
   bool is_password_current_ = false;
   bool is_certificate_revoked_ = false;
   std::vector<std::string> memberships_;
-  // The version at the last call of HaveAclsChanged().
+  // The PolicyStore version at the last call of HaveAclsChanged().
   uint64_t reported_version_;
   // CheckCall() does not log the same caller again before this time.
   MonotonicTime next_log_;
-  // The number of denials with a full text since the last message of the client.
+  // The number of denials with a detailed error message since the last message of the client.
   int explained_denials_ = 0;
 };
 

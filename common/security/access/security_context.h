@@ -27,15 +27,17 @@ struct SecurityContext {
   // Is nullptr if the node has no audit log.
   AuditLog* const audit;
   PolicyStore policy = {};
-  // QUOTA_KIND_NONE counts the bytes that the changes of a user add to the audit log.
+  // The token buckets of the byte quotas. Those with QUOTA_KIND_NONE limit the bytes that a user's
+  // administrative changes add to the audit log.
   RateBuckets<std::pair<v1::QuotaKind, QuotaSet::Key>> quotas = {};
   RateBuckets<QuotaSet::Key> request_quotas = {};
   RateBuckets<std::string> connection_quotas = {};
-  // Only brokers count their clients. A controller sees requests that a broker has counted.
+  // True if this node keeps per-client statistics. Controllers keep none, because the forwarding
+  // broker has already counted each request.
   std::atomic<bool> counts_clients = false;
   ClientTable clients = {};
 
-  // Counters for the metrics. A denial counts in every mode that checks requests.
+  // Counters for the metrics. Denials are also counted in the mode kLogOnly.
   std::atomic<uint64_t> failed_logins = 0;
   std::atomic<uint64_t> denials = 0;
   std::atomic<uint64_t> throttled_produces = 0;

@@ -21,13 +21,13 @@ absl::Status CheckNamedTopic(const MetadataImage& image, const std::string& name
     if (absl::Status allowed = check(name); !allowed.ok()) return allowed;
   }
   const auto id = TopicId::FromBytes(topic_id);
-  const Topic* topic = id ? image.FindVisibleTopic(*id) : nullptr;
+  const Topic* topic = id ? image.FindTopicById(*id) : nullptr;
   if (topic == nullptr || topic->name == name) return absl::OkStatus();
   const absl::Status allowed = check(topic->name);
   if (ErrorCodeOf(allowed) != v1::TOPIC_AUTHORIZATION_FAILED) return allowed;
   return MakeError(v1::TOPIC_AUTHORIZATION_FAILED,
-                   absl::StrCat("the user lacks a permission on the topic with the id ",
-                                id->ToString(), "; the audit log of the node says which"));
+                   "the user lacks a permission on the topic with the id ", id->ToString(),
+                   "; the audit log of the node says which");
 }
 
 }  // namespace conclave::security

@@ -21,8 +21,8 @@ namespace {
 constexpr int kOldAuditFiles = 9;
 
 absl::Status AuditFileError(const std::string& path) {
-  return MakeError(v1::STORAGE_ERROR, absl::StrCat("cannot write the audit log ", path, ": ",
-                                                   std::generic_category().message(errno)));
+  return MakeError(v1::STORAGE_ERROR, "cannot write the audit log ", path, ": ",
+                   std::generic_category().message(errno));
 }
 
 absl::Status RotateAuditFiles(const std::string& path) {
@@ -42,8 +42,8 @@ absl::Status AuditFile::Open() {
   std::error_code error;
   std::filesystem::create_directories(std::filesystem::path(path_).parent_path(), error);
   if (error && std::filesystem::path(path_).has_parent_path()) {
-    return MakeError(v1::STORAGE_ERROR, absl::StrCat("cannot write the audit log ", path_, ": ",
-                                                     error.message(), "; see audit.file"));
+    return MakeError(v1::STORAGE_ERROR, "cannot write the audit log ", path_, ": ", error.message(),
+                     "; see audit.file");
   }
   return Write("", /*sync=*/false);
 }
@@ -52,8 +52,7 @@ void AuditFile::Append(const std::string& line, bool sync) {
   const MutexLock lock(mutex_);
   if (waiting_.size() > kMaxWaitingBytes * (sync ? 2 : 1)) {
     ++lost_lines_;
-    problem_ = MakeError(v1::OVERLOADED,
-                         absl::StrCat("the disk of the audit log ", path_, " is too slow"));
+    problem_ = MakeError(v1::OVERLOADED, "the disk of the audit log ", path_, " is too slow");
     return;
   }
   // A timer collects the lines for a moment, so that one write has many of them. The write never

@@ -29,7 +29,7 @@ class AuditFile {
 
   // Creates the file and its directory if they are missing. The error names the path.
   absl::Status Open();
-  // With `sync`, the write is followed by a sync.
+  // Queues a line for the audit file. If `sync` is true, the file is synced after the write.
   void Append(const std::string& line, bool sync);
   // Writes the waiting lines. Call it on the executor, or after that has stopped.
   void Flush();

@@ -42,23 +42,25 @@ struct AuditEvent {
 };
 
 // Turns events into lines of JSON. Every administrative change is written. All other events have
-// limits, so that a client cannot push older lines out of the log. Events beyond a limit become one
-// more line with a count. Thread-safe.
+// limits, so that a client cannot push older lines out of the log. Events beyond a limit are only
+// counted, and reported in a summary line. Thread-safe.
 class AuditLog {
  public:
   static constexpr Duration kPeriod = Duration::Seconds(10);
-  // The limits for different denials and failed logins in one period.
+  // The maximum number of distinct denials and failed logins that are logged in one period: per
+  // client host, and in total.
   static constexpr size_t kMaxEventsOfHost = 50;
   static constexpr size_t kMaxEvents = 2000;
-  // The bytes that the limited events of one user may take: a first burst, and then a rate. A
-  // client without a login counts by its address.
+  // The bytes that one user's rate-limited events may add to the audit log: a first burst, and then
+  // a rate. A client without a login counts by its address.
   static constexpr int64_t kBurstBytes = 4 << 20;
   static constexpr int64_t kBytesPerPeriod = 40 << 10;
-  // A user at one address gets this many full lines for changes of one group in kGroupPeriods.
+  // The maximum number of group changes that are logged in full within kGroupPeriods periods, for
+  // each user, address and group.
   static constexpr int64_t kMaxGroupChanges = 10;
   static constexpr int kGroupPeriods = 60;
 
-  // Takes a line without its end. It is called under a lock, so it must not block.
+  // Takes a line without its newline. It is called under a lock, so it must not block.
   using Sink = std::function<void(std::string line, bool is_change)>;
 
   // `node` names this node in each line. `clock` must outlive this object.
@@ -66,7 +68,8 @@ class AuditLog {
       : node_(std::move(node)), clock_(clock), sink_(std::move(sink)) {}
 
   void Record(const AuditEvent& event);
-  // Writes the counts of the period that has ended. Call it every kPeriod, and before the end.
+  // Writes summary lines for the events that were suppressed in the period that has ended. Call it
+  // every kPeriod, and before shutdown.
   void EndPeriod();
 
  private:
@@ -86,7 +89,7 @@ class AuditLog {
   void Summarize(const AuditEvent& event) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   bool IsNewLogin(const AuditEvent& event) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   bool IsWithinLimits(const AuditEvent& event) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
-  // `count` is the number of events for which the line stands.
+  // Writes one line to the audit log. `count` is the number of events for which the line stands.
   void Write(const AuditEvent& event, int64_t count) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
 
   const std::string node_;
@@ -94,9 +97,10 @@ class AuditLog {
   const Sink sink_;
   Mutex mutex_;
   std::map<std::string, Repeated> repeated_ ABSL_GUARDED_BY(mutex_);
-  // The events of each host in this period. After kMaxEvents, the host "" counts all further ones.
+  // The numbers of logged and omitted events of each host in this period. Events beyond kMaxEvents
+  // are counted under the key "".
   std::map<std::string, OfHost> hosts_ ABSL_GUARDED_BY(mutex_);
-  // The part of its burst that each user has used, in bytes.
+  // The bytes that each user has consumed of its audit log allowance (kBurstBytes).
   std::map<std::string, int64_t> used_bytes_ ABSL_GUARDED_BY(mutex_);
   // The short lines for the events that Summarize() has counted in this period.
   std::map<std::string, Repeated> summaries_ ABSL_GUARDED_BY(mutex_);

@@ -29,8 +29,8 @@ class ClientActivity {
     bool is_id = false;
     TopicBytes current = {};
     TopicBytes previous = {};
-    // A new topic replaces the one with the lowest weight, and inherits that weight. A busy topic
-    // therefore stays among any number of small ones (the Space-Saving algorithm).
+    // The topic's estimated traffic, for the Space-Saving (top-k) algorithm. When the list is full,
+    // a new topic replaces the topic with the lowest estimate, and inherits that estimate.
     int64_t weight = 0;
   };
 
@@ -42,12 +42,12 @@ class ClientActivity {
   // Moves the window, and notes that the client is active. Call it before Add() and AddTopic().
   void MarkActive(MonotonicTime now);
   void Add(const ClientCounts& counts);
-  // A topic has a name, an id, or both.
+  // Adds produced and fetched bytes to a topic, which is identified by `name`, `id`, or both.
   void AddTopic(std::string_view name, std::string_view id, TopicBytes bytes);
   // Adds the counts and topics of `other`. Both windows must end at the same time.
   void Merge(const ClientActivity& other);
 
-  // Returns the counts of the window.
+  // Returns the client's counts in the current and the previous period together.
   ClientCounts Recent() const;
   const ClientCounts& total() const { return total_; }
   const std::vector<Topic>& topics() const { return topics_; }

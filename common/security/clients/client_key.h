@@ -48,7 +48,7 @@ struct BasicClientKey {
 };
 
 using ClientKey = BasicClientKey<std::string>;
-// A request finds its client with this type, which needs no allocation.
+// A non-owning ClientKey, for lookups without an allocation.
 using ClientKeyView = BasicClientKey<std::string_view>;
 
 }  // namespace conclave::security

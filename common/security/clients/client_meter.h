@@ -15,8 +15,9 @@ class Message;
 
 namespace conclave::security {
 
-// Adds the messages of one call, stream or connection to a ClientTable. The functions implement
-// those of CallGuard. For a Kafka client, only Count() adds requests and errors. Thread-safe.
+// Counts the messages of one call, stream or connection in the per-client statistics (ClientTable).
+// CallGuard documents the methods. The requests and errors of a Kafka client are counted only
+// through Count(). Thread-safe.
 class ClientMeter {
  public:
   // `table`, `clock` and the texts of `key` must outlive this object.

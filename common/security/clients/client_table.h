@@ -20,8 +20,8 @@ namespace conclave::security {
 // only while the table is read. Counting for a known client allocates no memory.
 //
 // The table has at most kMaxClients + kStripes * kReservedClients entries. If it is full, a stripe
-// evicts the clients with the lowest load. Their counts go to the remainder of their user, so that
-// a user cannot hide its load behind many client ids.
+// evicts the clients with the lowest load. Their counts are added to one aggregate entry per user,
+// so that a user cannot hide its load behind many client ids.
 //
 // Thread-safe.
 class ClientTable {
@@ -30,7 +30,8 @@ class ClientTable {
 
   static constexpr size_t kStripes = 32;
   static constexpr size_t kMaxClients = 8192;
-  // A stripe may have this many entries even if the other stripes fill the table.
+  // Each stripe (one thread's part of the table) may hold this many clients, even if the table is
+  // full.
   static constexpr size_t kReservedClients = 256;
   // The table forgets a client that has been idle for this time.
   static constexpr Duration kMaxIdle = Duration::Seconds(600);
@@ -47,7 +48,7 @@ class ClientTable {
     update(FindOrAdd(stripe.clients, key, now));
   }
 
-  // Returns a copy of all clients, with windows that end at `now`.
+  // Returns a copy of the statistics of all clients, as of `now`.
   Clients Snapshot(MonotonicTime now);
 
   // The number of entries. A client has one for each thread that has served it.
@@ -67,9 +68,10 @@ class ClientTable {
 
   Stripe& StripeOfThisThread();
   ClientActivity& FindOrAdd(Clients& clients, const ClientKeyView& key, MonotonicTime now);
-  // Removes the idle clients, and moves the windows of the others.
+  // Removes the idle clients, and advances the time windows of the remaining clients.
   void Expire(Clients& clients, MonotonicTime now);
-  // Frees at least an eighth of the entries, so that its cost is spread over many new clients.
+  // Frees at least an eighth of the entries, so that the cost of an eviction is spread over many
+  // new clients.
   void Evict(Clients& clients, MonotonicTime now);
 
   std::array<Stripe, kStripes> stripes_;

@@ -18,7 +18,7 @@ absl::Status CheckProviderAnswer(const std::string& url, const absl::StatusOr<Ht
   if (answer.ok() && answer->status == 200) return absl::OkStatus();
   const std::string why = answer.ok() ? absl::StrCat("the HTTP status is ", answer->status)
                                       : std::string(answer.status().message());
-  return MakeError(v1::NETWORK_EXCEPTION, absl::StrCat("cannot fetch ", url, ": ", why));
+  return MakeError(v1::NETWORK_EXCEPTION, "cannot fetch ", url, ": ", why);
 }
 
 absl::StatusOr<std::map<std::string, std::string>> ReadProviderConfiguration(
@@ -26,10 +26,10 @@ absl::StatusOr<std::map<std::string, std::string>> ReadProviderConfiguration(
   RETURN_IF_ERROR(CheckProviderAnswer(url, answer));
   auto members = ParseTextMembers(answer->body);
   if (members["issuer"] != issuer) {
-    return MakeError(v1::INVALID_CONFIG, absl::StrCat(url, " names the issuer \"",
-                                                      Printable(members["issuer"].substr(0, 200)),
-                                                      "\", but the configured issuer is \"", issuer,
-                                                      "\"; both must be exactly the same"));
+    return MakeError(v1::INVALID_CONFIG, url, " names the issuer \"",
+                     Printable(members["issuer"].substr(0, 200)),
+                     "\", but the configured issuer is \"", issuer,
+                     "\"; both must be exactly the same");
   }
   constexpr size_t kMaxUrlBytes = 2048;
   for (const std::string name : {"jwks_uri", "authorization_endpoint", "token_endpoint"}) {
@@ -39,8 +39,7 @@ absl::StatusOr<std::map<std::string, std::string>> ReadProviderConfiguration(
     const bool is_protected =
         IsHttpsUrl(endpoint) || (IsLoopbackHttpUrl(issuer) && IsLoopbackHttpUrl(endpoint));
     if (!is_protected || endpoint.size() > kMaxUrlBytes)
-      return MakeError(v1::INVALID_CONFIG,
-                       absl::StrCat(name, " in ", url, " is not a URL with https"));
+      return MakeError(v1::INVALID_CONFIG, name, " in ", url, " is not a URL with https");
   }
   return members;
 }
@@ -51,10 +50,8 @@ absl::Status CheckIssuerUrl(const std::string& issuer) {
   if ((IsHttpsUrl(issuer) || IsLoopbackHttpUrl(issuer)) && issuer.find('?') == std::string::npos)
     return absl::OkStatus();
   return MakeError(
-      v1::INVALID_CONFIG,
-      absl::StrCat(
-          "the OIDC issuer \"", Printable(issuer),
-          "\" must be a URL with https and without a query. Only a loopback address may use http"));
+      v1::INVALID_CONFIG, "the OIDC issuer \"", Printable(issuer),
+      "\" must be a URL with https and without a query. Only a loopback address may use http");
 }
 
 HttpCall ProviderCall(std::string url) {

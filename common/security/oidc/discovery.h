@@ -11,7 +11,7 @@ namespace conclave::security {
 
 // The data that an OIDC provider publishes.
 struct ProviderDescription {
-  // These two are empty if the provider has no logins for browsers.
+  // Both endpoints are empty if the provider has no logins for browsers.
   std::string authorization_endpoint;
   std::string token_endpoint;
   // The text of the JSON Web Key Set. It is not checked yet.
@@ -25,7 +25,7 @@ absl::Status CheckIssuerUrl(const std::string& issuer);
 HttpCall ProviderCall(std::string url);
 
 // Fetches the provider's configuration (OpenID Connect Discovery 1.0), and then its keys. `issuer`
-// must have passed CheckIssuerUrl(). `done` is called like a callback of `http`.
+// must have passed CheckIssuerUrl(). `done` may be called on any thread.
 void DiscoverProvider(HttpClient& http, const std::string& issuer,
                       std::function<void(absl::StatusOr<ProviderDescription>)> done);
 

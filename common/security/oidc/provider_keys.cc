@@ -49,8 +49,8 @@ absl::Status ProviderKeys::UseKeys(const std::string& key_set) {
   if (usable.ok() || is_empty)
     snapshot_ = absl::StrCat(config_.issuer, "\n", clock_.WallNow().unix_millis(), "\n", key_set);
   if (!usable.ok()) {
-    return MakeError(v1::INVALID_CONFIG, absl::StrCat("cannot use the key set of ", config_.issuer,
-                                                      ": ", usable.message()));
+    return MakeError(v1::INVALID_CONFIG, "cannot use the key set of ", config_.issuer, ": ",
+                     usable.message());
   }
   keys_expire_at_ = clock_.Now() + config_.max_key_age;
   return absl::OkStatus();

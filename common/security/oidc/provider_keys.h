@@ -16,11 +16,12 @@ namespace conclave::security {
 
 // Keeps the keys of a TokenVerifier equal to those that the OIDC provider publishes.
 //
-// A token with an unknown key causes an early fetch. Its error is retriable until that fetch has
-// succeeded, because Kafka's clients do not repeat a failed login. Thread-safe.
+// A token with an unknown key causes an early fetch. Until that fetch has succeeded, the login gets
+// a retriable error, because Kafka's clients treat an authentication failure as fatal. Thread-safe.
 class ProviderKeys {
  public:
-  // Strangers can send tokens with unknown keys, so this time must pass between two fetches.
+  // The minimum time between two key fetches. Without it, unauthenticated clients could flood the
+  // provider by sending tokens with unknown keys.
   static constexpr Duration kMinFetchInterval = Duration::Seconds(2);
   static constexpr Duration kRetryInterval = Duration::Seconds(10);
 
@@ -33,10 +34,11 @@ class ProviderKeys {
   // Removes keys that are too old, and starts a fetch if one is due. Call it every second.
   void Poll();
 
-  // Returns the text to store for the next start, once after each fetch that has returned a key
-  // set.
+  // Returns the fetched keys in serialized form, to be stored for the node's next start. Returns
+  // nullopt if no key set was fetched since the last call.
   std::optional<std::string> TakeSnapshot();
-  // Loads such a text, unless it is too old or belongs to another issuer. Call it before Poll().
+  // Loads a result of TakeSnapshot(), unless it is too old or belongs to another issuer. Call it
+  // before Poll().
   absl::Status Restore(const std::string& snapshot);
 
   // Returns the error of the last fetch.
@@ -61,12 +63,13 @@ class ProviderKeys {
   std::optional<std::string> snapshot_ ABSL_GUARDED_BY(mutex_);
   bool is_fetching_ ABSL_GUARDED_BY(mutex_) = false;
   MonotonicTime fetch_started_at_ ABSL_GUARDED_BY(mutex_);
-  // Fetches are numbered from 1. These are the last ones that were requested, started and
-  // successful.
+  // Fetches are numbered from 1. The next three fields hold the numbers of the last requested, last
+  // started and last successful fetch.
   uint64_t requested_fetch_ ABSL_GUARDED_BY(mutex_) = 0;
   uint64_t started_fetch_ ABSL_GUARDED_BY(mutex_) = 0;
   uint64_t successful_fetch_ ABSL_GUARDED_BY(mutex_) = 0;
-  // The number of the fetch that decides about a token with an unknown key, by the token's hash.
+  // Maps the hash of a token with an unknown key to the number of the key fetch that must succeed
+  // before the token is rejected.
   std::map<size_t, uint64_t> deciding_fetches_ ABSL_GUARDED_BY(mutex_);
 };
 

@@ -25,17 +25,17 @@ struct VerifiedToken {
   // Becomes false when SetKeys() removes the key that has signed the token.
   std::shared_ptr<const std::atomic<bool>> is_key_trusted;
   std::vector<std::string> groups;
-  // The claims whose values are texts, by their names.
+  // The token's claims that have string values, by claim name.
   std::map<std::string, std::string> texts;
 };
 
 // Verifies the access tokens of an OpenID Connect provider: signed JSON Web Tokens (RFC 7519). It
-// accepts only the signatures RS, PS and ES with 256, 384 or 512 bits, and only by its own keys. It
-// never uses a key or an address from a token (RFC 8725). Thread-safe.
+// accepts only the signatures RS, PS and ES with 256, 384 or 512 bits, and only by keys from
+// SetKeys(). It never uses a key or an address from a token (RFC 8725). Thread-safe.
 class TokenVerifier {
  public:
-  // Is called for a token of the right issuer that no known key has signed. If it returns an error,
-  // Verify() returns that one.
+  // Called for a token that has the expected issuer but an unknown signing key. If the callback
+  // returns an error, Verify() returns that error.
   using OnUnknownKey = std::function<absl::Status(const std::string& token)>;
 
   explicit TokenVerifier(OidcConfig config, OnUnknownKey on_unknown_key = nullptr)
@@ -46,7 +46,8 @@ class TokenVerifier {
   absl::Status SetKeys(std::string_view key_set);
   void RemoveKeys();
 
-  // Returns AUTHENTICATION_FAILED with the reason. The error contains no part of the token.
+  // Checks the token's signature and claims. Fails with AUTHENTICATION_FAILED and the reason. The
+  // error contains no part of the token.
   absl::StatusOr<VerifiedToken> Verify(const std::string& token, WallTime now) const;
 
  private:
@@ -64,7 +65,7 @@ class TokenVerifier {
   std::shared_ptr<const Keys> keys_ ABSL_GUARDED_BY(mutex_);
 };
 
-// Returns the members of a JSON object whose values are texts; none if `json` is no object.
+// Returns the members of a JSON object whose values are strings; empty if `json` is not an object.
 std::map<std::string, std::string> ParseTextMembers(std::string_view json);
 
 }  // namespace conclave::security

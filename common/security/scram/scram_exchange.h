@@ -31,7 +31,7 @@ class ScramExchange {
   std::string nonce_;
   std::string client_nonce_;
   std::string header_;
-  // The messages so far, as the signatures cover them.
+  // The messages exchanged so far. They form the start of the AuthMessage that both sides sign.
   std::string transcript_;
   v1::ScramCredential credential_;
 };

@@ -22,9 +22,9 @@ v1::NewPassword HashPassword(v1::ScramMechanism mechanism, std::string_view pass
 // Hashes a password with the salt that a server has sent. `iterations` must be positive.
 v1::NewPassword HashWithSalt(v1::ScramMechanism mechanism, std::string_view password,
                              const std::string& salt, int32_t iterations);
-// Returns what the metadata stores of a password.
+// Derives the credential that the metadata stores for a hashed password.
 v1::ScramCredential CredentialOf(const v1::NewPassword& password);
-// Returns true if `password` is the one of `credential`. This takes a few milliseconds.
+// Returns true if `password` matches `credential`. This takes a few milliseconds.
 bool IsPasswordOf(const v1::ScramCredential& credential, std::string_view password);
 
 std::string ScramHash(v1::ScramMechanism mechanism, std::string_view bytes);

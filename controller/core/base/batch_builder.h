@@ -23,7 +23,7 @@ class BatchBuilder {
 
   // Adds a record to the current batch, or to a new one if the current batch is full.
   void Add(v1::MetadataRecord record);
-  // Returns the batches and starts again without any.
+  // Returns the collected batches, and leaves the builder empty.
   Batches Take();
 
  private:

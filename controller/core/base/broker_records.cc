@@ -22,25 +22,21 @@ absl::StatusOr<const Broker*> FindIncarnation(const MetadataImage& image, Broker
                                               BrokerEpoch epoch) {
   const Broker* broker = image.FindBroker(id);
   if (broker == nullptr) {
-    return MakeError(
-        v1::BROKER_ID_NOT_REGISTERED,
-        absl::StrCat("broker ", id.value(), " is not registered; it must register first"));
+    return MakeError(v1::BROKER_ID_NOT_REGISTERED, "broker ", id.value(),
+                     " is not registered; it must register first");
   }
   if (broker->epoch != epoch) {
-    return MakeError(
-        v1::STALE_BROKER_EPOCH,
-        absl::StrCat("epoch ", epoch.value(), " of broker ", id.value(),
+    return MakeError(v1::STALE_BROKER_EPOCH, "epoch ", epoch.value(), " of broker ", id.value(),
                      " is not its current epoch, ", broker->epoch.value(),
                      ": another process has registered with this id, or the registration "
-                     "was not committed; register again"));
+                     "was not committed; register again");
   }
   return broker;
 }
 
 absl::Status UnknownBroker(BrokerId id) {
-  return MakeError(v1::BROKER_ID_NOT_REGISTERED,
-                   absl::StrCat("there is no broker ", id.value(),
-                                "; 'conclave broker list' shows all brokers"));
+  return MakeError(v1::BROKER_ID_NOT_REGISTERED, "there is no broker ", id.value(),
+                   "; 'conclave broker list' shows all brokers");
 }
 
 absl::StatusOr<const BrokerDirectory*> FindDirectory(const MetadataImage& image, BrokerId id,
@@ -53,9 +49,8 @@ absl::StatusOr<const BrokerDirectory*> FindDirectory(const MetadataImage& image,
     if (directory.path == path) return &directory;
     absl::StrAppend(&paths, paths.empty() ? "" : ", ", directory.path);
   }
-  return MakeError(
-      v1::INVALID_REQUEST,
-      absl::StrCat("broker ", id.value(), " has no such data directory; it has ", paths));
+  return MakeError(v1::INVALID_REQUEST, "broker ", id.value(),
+                   " has no such data directory; it has ", paths);
 }
 
 absl::Status CheckClusterId(const MetadataImage& image, std::string_view bytes) {
@@ -68,14 +63,12 @@ absl::Status CheckClusterId(const MetadataImage& image, std::string_view bytes) 
 absl::Status CheckClusterId(ClusterId ours, std::string_view bytes) {
   const auto id = ClusterId::FromBytes(bytes);
   if (id && *id == ours) return absl::OkStatus();
-  return MakeError(
-      v1::INCONSISTENT_CLUSTER_ID,
-      absl::StrCat("the caller belongs to cluster ",
+  return MakeError(v1::INCONSISTENT_CLUSTER_ID, "the caller belongs to cluster ",
                    id ? id->ToString() : absl::StrCat("(", bytes.size(), " bytes, invalid)"),
                    ", but this controller to cluster ", ours.ToString(),
                    "; check the addresses of the controllers and the data directory of the caller. "
                    "Keep the brokers' directories, and see 'A broker belongs to another cluster' "
-                   "in docs/emergencies.md"));
+                   "in docs/emergencies.md");
 }
 
 v1::MetadataRecord FencedRecord(const Broker& broker, bool fenced) {

@@ -18,8 +18,8 @@ namespace conclave::controller {
 absl::StatusOr<const Broker*> FindIncarnation(const MetadataImage& image, BrokerId id,
                                               BrokerEpoch epoch);
 
-// Returns a data directory of a broker. The errors BROKER_ID_NOT_REGISTERED and INVALID_REQUEST
-// name what exists instead. The pointer is valid until the image changes.
+// Returns a data directory of a broker. Fails with BROKER_ID_NOT_REGISTERED for an unknown broker,
+// and with INVALID_REQUEST for an unknown path. The pointer is valid until the image changes.
 absl::StatusOr<const BrokerDirectory*> FindDirectory(const MetadataImage& image, BrokerId id,
                                                      std::string_view path);
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/types/ids.h"
@@ -15,11 +14,10 @@ namespace conclave::controller {
 
 absl::Status CheckSettingLevel(const SettingDefinition& definition, FeatureLevel level) {
   if (definition.level <= level) return absl::OkStatus();
-  return MakeError(
-      v1::UNSUPPORTED_VERSION,
-      absl::StrCat("setting ", definition.key, " while the cluster runs needs feature level ",
-                   definition.level, ", but the cluster has level ", level,
-                   ". Upgrade all nodes, and run 'conclave cluster upgrade'"));
+  return MakeError(v1::UNSUPPORTED_VERSION, "setting ", definition.key,
+                   " while the cluster runs needs feature level ", definition.level,
+                   ", but the cluster has level ", level,
+                   ". Upgrade all nodes, and run 'conclave cluster upgrade'");
 }
 
 absl::Status CheckMayCompact(const MetadataImage& image, const Topic& topic,
@@ -28,11 +26,9 @@ absl::Status CheckMayCompact(const MetadataImage& image, const Topic& topic,
     return absl::OkStatus();
   for (int32_t i = 0; i < static_cast<int32_t>(topic.partitions.size()); ++i) {
     if (!PartitionTier::Of(image, topic, PartitionIndex(i)).HasRecords()) continue;
-    return MakeError(
-        v1::INVALID_CONFIG,
-        absl::StrCat("topic ", topic.name,
+    return MakeError(v1::INVALID_CONFIG, "topic ", topic.name,
                      " cannot be compacted, because it has records in the bucket. Set "
-                     "remote.storage.enable=false, and wait until these have expired"));
+                     "remote.storage.enable=false, and wait until these have expired");
   }
   return absl::OkStatus();
 }
@@ -47,12 +43,10 @@ std::string DescribeDeletedBackup(const MetadataImage& image, const Topic& topic
 }
 
 absl::Status DeletionNotAllowed(const std::string& what) {
-  return WithCause(
-      MakeError(v1::POLICY_VIOLATION,
-                absl::StrCat("this change can delete ", what,
+  return WithCause(MakeError(v1::POLICY_VIOLATION, "this change can delete ", what,
                              ". Nothing was changed. If you want this, repeat the command with "
-                             "--allow-deletion, or the request with allow_deletion")),
-      v1::Error::DELETION_NOT_ALLOWED);
+                             "--allow-deletion, or the request with allow_deletion"),
+                   v1::Error::DELETION_NOT_ALLOWED);
 }
 
 absl::Status CheckHasBucketFor(const MetadataImage& image, const ConfigMap& before,
@@ -76,8 +70,7 @@ absl::StatusOr<ConfigMap> ApplyAlterations(const SettingsSchema& schema, Feature
   for (const std::string& key : request.unset()) {
     if (schema.Find(key) == nullptr) return schema.UnknownKey(key);
     if (request.set().contains(key)) {
-      return MakeError(v1::INVALID_CONFIG,
-                       absl::StrCat(key, " cannot be set and unset in the same request"));
+      return MakeError(v1::INVALID_CONFIG, key, " cannot be set and unset in the same request");
     }
     after.erase(key);
   }

@@ -13,7 +13,7 @@
 
 namespace conclave::controller {
 
-// Returns UNSUPPORTED_VERSION if the metadata may not have a value for the setting at `level`.
+// Returns UNSUPPORTED_VERSION if storing the setting needs a higher feature level than `level`.
 absl::Status CheckSettingLevel(const SettingDefinition& definition, FeatureLevel level);
 
 // Returns INVALID_CONFIG if a topic's own setting `remote.storage.enable` becomes true although the
@@ -31,8 +31,8 @@ absl::Status CheckMayCompact(const MetadataImage& image, const Topic& topic,
 std::string DescribeDeletedBackup(const MetadataImage& image, const Topic& topic,
                                   const ConfigMap& after);
 
-// Returns the error for a change that lacks `allow_deletion`. `what` continues the sentence "this
-// change can delete".
+// Returns the error for a config change that can delete data but lacks `allow_deletion`. `what`
+// names that data in the error message.
 absl::Status DeletionNotAllowed(const std::string& what);
 
 // Returns the stored settings of a resource after the request, with values in their canonical form.

@@ -8,7 +8,7 @@ namespace conclave::controller {
 std::map<std::string, std::vector<TopicId>> DeletedTopicsByName(const MetadataImage& image) {
   std::map<std::string, std::vector<TopicId>> by_name;
   for (const auto& [unix_ms, id] : image.deleted_topics())
-    by_name[image.FindTopic(id)->deletion->name].push_back(id);
+    by_name[image.FindTopicIncludingDeleted(id)->deletion->name].push_back(id);
   return by_name;
 }
 
@@ -39,7 +39,7 @@ v1::ListDeletedTopicsResponse ListDeletedTopics(const MetadataImage& image) {
   const Duration retention = DeletedTopicPolicy::Of(image.ClusterConfigs()).retention;
   v1::ListDeletedTopicsResponse response;
   for (const auto& [unix_ms, id] : image.deleted_topics()) {
-    const Topic& topic = *image.FindTopic(id);
+    const Topic& topic = *image.FindTopicIncludingDeleted(id);
     v1::DeletedTopic& listed = *response.add_topics();
     listed.set_name(topic.deletion->name);
     listed.set_topic_id(id.ToBytes());

@@ -8,14 +8,15 @@
 namespace conclave::controller {
 
 // Tracks for how long the disk of one broker has been full, or has had space again. A disk whose
-// writes fail counts as full. The two delays keep leaderships in place if all disks fill up or get
-// space at about the same time.
+// writes fail counts as full. The delays kGrace and kProbation avoid useless leader changes if all
+// disks fill up or get space at about the same time.
 class FullDiskTimer {
  public:
   static constexpr Duration kGrace = Duration::Seconds(5);
   static constexpr Duration kProbation = Duration::Seconds(60);
 
-  // Records the state in a heartbeat. The other methods refer to the time of the last call.
+  // Stores the disk state from a heartbeat. The other methods treat `now` of the last call as the
+  // current time.
   void Update(bool is_full, MonotonicTime now);
 
   bool IsFull() const { return full_since_.has_value(); }

@@ -1,6 +1,5 @@
 #include "controller/core/base/named_partitions.h"
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "controller/core/base/unknown_topic.h"
 
@@ -15,9 +14,8 @@ absl::StatusOr<std::set<PartitionId>> FindPartitions(const MetadataImage& image,
   std::set<PartitionId> ids;
   for (const int32_t index : indexes) {
     if (index < 0 || index >= count) {
-      return MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION,
-                       absl::StrCat("topic ", topic->name, " has no partition ", index,
-                                    "; its partitions are 0 to ", count - 1));
+      return MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION, "topic ", topic->name, " has no partition ",
+                       index, "; its partitions are 0 to ", count - 1);
     }
     ids.insert({topic->id, PartitionIndex(index)});
   }

@@ -12,8 +12,8 @@ namespace conclave::controller {
 // other stored field has. Each begins with a marker, which is a part of the stored format. Only the
 // text after the marker may change between releases.
 
-// Returns the note of every partition after a recovery of the quorum. Another note replaces it if
-// the partition has a further problem.
+// Returns the note (a status text for operators) that each partition gets after a quorum recovery.
+// A later problem of the partition replaces this note.
 std::string RecoveryNote();
 bool HasRecoveryNote(const Partition& partition);
 

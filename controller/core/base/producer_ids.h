@@ -14,9 +14,10 @@ namespace conclave::controller {
 // The number of producer ids in a block.
 inline constexpr int32_t kProducerIdBlock = 1000;
 
-// Returns the next producer id of a recovered quorum, whose source has `next` as its next id. Lost
-// changes and other recoveries from the same source may have used further ids. The result therefore
-// lies a large random distance ahead. `random` must differ in each recovery.
+// Returns the next producer id after a recovery of the quorum. `next` comes from the recovered
+// metadata. Lost changes, or other recoveries from the same metadata, may have allocated higher
+// ids. The result therefore exceeds `next` by a large random amount. `random` must differ in each
+// recovery.
 ProducerId SkipProducerIds(ProducerId next, Random& random);
 
 // Reserves a block of producer ids for a broker. No id is ever allocated twice. Ids that the broker

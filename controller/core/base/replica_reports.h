@@ -42,7 +42,8 @@ class ReplicaReports {
   };
   using Damages = std::map<PartitionId, Damage>;
   using Ends = std::map<PartitionId, ReplicaEnd>;
-  // See SetAsideRecords in controller.proto.
+  // A range of possibly acknowledged records that a follower has saved to `directory` before
+  // truncating them.
   struct SetAside {
     PartitionId partition;
     Offset first;
@@ -50,7 +51,7 @@ class ReplicaReports {
     std::string directory;
   };
 
-  // See DirectoryReport in controller.proto.
+  // The health of one data directory, as its broker reports it in heartbeats.
   struct Disk {
     bool has_failed = false;
     bool hangs = false;
@@ -61,13 +62,13 @@ class ReplicaReports {
     bool CannotWrite() const { return hangs_now || full.StaysFull(); }
   };
 
-  // See ControllerConfig::power_loss_election_wait.
+  // `power_loss_wait` is how long a leader election after a power loss waits for missing replicas.
   explicit ReplicaReports(Duration power_loss_wait) : power_loss_wait_(power_loss_wait) {}
   ReplicaReports() = default;
 
-  // Replaces the broker's earlier reports with those in the heartbeat. Returns true if there are
-  // any now or were any before, or if another broker cannot reach this one. The caller then has to
-  // act on the reports.
+  // Replaces the broker's earlier reports with those in the heartbeat. Returns true if the old or
+  // the new reports are not empty, or if another broker cannot reach `broker`. The caller then has
+  // to act on the reports.
   bool Update(const MetadataImage& image, BrokerId broker, const v1::BrokerHeartbeat& heartbeat,
               MonotonicTime now);
   // Removes the reports of a broker whose session has ended.
@@ -78,12 +79,13 @@ class ReplicaReports {
   const Ends& EndsOn(BrokerId broker) const;
   bool IsDamaged(BrokerId broker, const PartitionId& id) const;
   Disk DiskOf(BrokerId broker, DirectoryId directory) const;
-  // Returns true if the directory, or any directory, needs the room that deleted topics use.
+  // Returns true if the directory needs the space that deleted topics use. IsRoomNeeded() checks
+  // all directories.
   bool NeedsRoom(BrokerId broker, DirectoryId directory) const {
     return Of(broker).needing_room.contains(directory);
   }
   bool IsRoomNeeded() const;
-  // Returns the last reported value, also after the end of a session; 0 if there is none.
+  // Returns the last reported free space, even if the broker's session has ended; 0 if unknown.
   uint64_t FreeBytesOf(DirectoryId directory) const;
   // Returns true if `follower` reports that it cannot reach `leader`.
   bool CannotReach(BrokerId follower, BrokerId leader) const;
@@ -100,10 +102,11 @@ class ReplicaReports {
   struct BrokerReports {
     Damages damages;
     Ends ends;
-    // When the broker first reported each of `ends`, and when it sent the last heartbeat.
+    // When the broker first reported each entry of `ends`.
     std::map<PartitionId, MonotonicTime> ends_since;
+    // When the broker sent its last heartbeat.
     MonotonicTime reported_at;
-    // Only the disks with a problem.
+    // The state of each disk that has a problem. Healthy disks have no entry.
     std::map<DirectoryId, Disk> disks;
     std::set<DirectoryId> needing_room;
     std::set<BrokerId> unreachable;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 
 namespace conclave::controller {
@@ -11,8 +10,8 @@ absl::Status CheckSettingSizes(const ConfigMap& before, const ConfigMap& after, 
   const size_t limit = std::max<size_t>(256, 128 * partitions);
   for (const auto& [key, value] : after) {
     if (value.size() <= limit || (before.contains(key) && before.at(key) == value)) continue;
-    return MakeError(v1::INVALID_CONFIG, absl::StrCat("the value of ", key, " has ", value.size(),
-                                                      " bytes; shorten it to ", limit));
+    return MakeError(v1::INVALID_CONFIG, "the value of ", key, " has ", value.size(),
+                     " bytes; shorten it to ", limit);
   }
   return absl::OkStatus();
 }

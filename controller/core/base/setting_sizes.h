@@ -9,7 +9,8 @@
 namespace conclave::controller {
 
 // Returns INVALID_CONFIG if `after` has a new value that is too long. Every node keeps all settings
-// in memory. A value may list the replicas of a topic, so the limit grows with its `partitions`.
+// in memory. The size limit grows with `partitions`, because some settings list all replicas of a
+// topic.
 absl::Status CheckSettingSizes(const ConfigMap& before, const ConfigMap& after, size_t partitions);
 
 }  // namespace conclave::controller

@@ -23,11 +23,12 @@ class DirectoriesAtStart {
   DirectoriesAtStart(const Broker& old, const v1::RegisterBrokerRequest& request)
       : old_(old), request_(request) {}
 
-  // Adds the old directories that are offline to `broker`, which has those of the request.
+  // Adds to `broker` the directories of its previous registration that are now offline. `broker`
+  // must already have the directories from the request.
   void KeepOffline(Broker& broker) const;
 
-  // Plans the consequences for the replicas in each old directory. Call KeepOffline() first. The
-  // broker must be fenced.
+  // Plans the leader and ISR changes for the replicas in each directory of the broker's previous
+  // registration. Call KeepOffline() first. The broker must be fenced.
   void Plan(const Broker& broker, DirectoryChooser& chooser, LeadershipPlan& plan) const;
 
  private:

@@ -9,13 +9,13 @@
 
 namespace conclave::controller {
 
-// Returns the new state of each directory of `broker` that its reports change. The last directory
-// never goes offline, because the broker ends instead.
+// Returns the directories of `broker` whose state changes because of `reports`, with the new state.
+// The last online directory never goes offline: if it fails, the broker exits.
 std::vector<BrokerDirectory> ChangedDirectories(const Broker& broker,
                                                 const ReplicaReports& reports);
 
-// Adds the records for these changes. Call this after the elections, because a replica in an
-// offline directory must not lead.
+// Adds a metadata record for each directory whose state has changed. Call this after the elections,
+// because a replica in an offline directory must not lead.
 void AddDirectoryRecords(const Broker& broker, const ReplicaReports& reports,
                          BatchBuilder& builder);
 

@@ -21,7 +21,7 @@ class MetadataLag {
   explicit MetadataLag(Duration limit) : limit_(limit) {}
 
   // Handles a heartbeat of a broker that has applied metadata up to `at`. Returns true if the
-  // broker has missed its mark for `limit` or longer.
+  // broker has failed to reach an earlier commit index within `limit`.
   bool Observe(BrokerId broker, LogIndex at, LogIndex committed, MonotonicTime now);
   void SetLimit(Duration limit) { limit_ = limit; }
   void Forget(BrokerId broker) { brokers_.erase(broker); }
@@ -39,7 +39,8 @@ class MetadataLag {
   struct Progress {
     LogIndex at;
     MonotonicTime reported_at;
-    // Absent unless the broker's metadata is behind the commit index.
+    // The commit index that a lagging broker must reach within the time limit. Absent if the broker
+    // is up to date.
     std::optional<Mark> mark;
     bool has_missed_mark = false;
   };

@@ -24,16 +24,14 @@ constexpr size_t kMaxRackLength = 249;
 absl::StatusOr<std::string> ReachableEndpoint(const std::string& text, const char* setting) {
   ASSIGN_OR_RETURN(const Endpoint endpoint, ParseEndpoint(text));
   if (endpoint.port == 0) {
-    return MakeError(v1::INVALID_REQUEST,
-                     absl::StrCat("clients cannot connect to port 0 of ", text,
-                                  "; register the port that the listener is bound to"));
+    return MakeError(v1::INVALID_REQUEST, "clients cannot connect to port 0 of ", text,
+                     "; register the port that the listener is bound to");
   }
   if (IsWildcard(endpoint)) {
-    return MakeError(v1::INVALID_REQUEST,
-                     absl::StrCat(text,
-                                  " is a wildcard address, to which clients on other machines "
-                                  "cannot connect; set ",
-                                  setting));
+    return MakeError(v1::INVALID_REQUEST, text,
+                     " is a wildcard address, to which clients on other machines "
+                     "cannot connect; set ",
+                     setting);
   }
   return ToString(endpoint);
 }
@@ -43,9 +41,8 @@ absl::Status CopyAddresses(const v1::RegisterBrokerRequest& request,
   ASSIGN_OR_RETURN(*record.mutable_endpoint(),
                    ReachableEndpoint(request.endpoint(), "advertised.listener"));
   if (request.listeners_size() > kMaxListeners) {
-    return MakeError(v1::INVALID_REQUEST,
-                     absl::StrCat("it has ", request.listeners_size(),
-                                  " further listeners; the limit is ", kMaxListeners));
+    return MakeError(v1::INVALID_REQUEST, "it has ", request.listeners_size(),
+                     " further listeners; the limit is ", kMaxListeners);
   }
   for (const v1::BrokerListener& listener : request.listeners()) {
     RETURN_IF_ERROR(CheckListenerName(listener.name()));
@@ -59,8 +56,8 @@ absl::Status CopyAddresses(const v1::RegisterBrokerRequest& request,
 // Converts the request to a broker, or returns INVALID_REQUEST if a field is invalid.
 absl::StatusOr<Broker> ReadRequest(const v1::RegisterBrokerRequest& request) {
   const auto invalid = [&](std::string why) {
-    return MakeError(v1::INVALID_REQUEST, absl::StrCat("broker ", request.broker_id(),
-                                                       " cannot register: ", std::move(why)));
+    return MakeError(v1::INVALID_REQUEST, "broker ", request.broker_id(),
+                     " cannot register: ", std::move(why));
   };
   v1::RegisterBrokerRecord record;
   if (const absl::Status copied = CopyAddresses(request, record); !copied.ok()) {
@@ -106,12 +103,10 @@ absl::Status CheckDirectories(const MetadataImage& image, const Broker& broker) 
   for (const DirectoryId removed : image.balance().removed_directories) {
     if (broker.FindDirectory(removed) == nullptr) continue;
     return WithCause(
-        MakeError(
-            v1::POLICY_VIOLATION,
-            absl::StrCat("broker ", broker.id.value(),
-                         " was decommissioned, so it is not a part of the cluster any more. To "
-                         "use this machine again, empty its data directories and format them "
-                         "with 'conclave storage format'")),
+        MakeError(v1::POLICY_VIOLATION, "broker ", broker.id.value(),
+                  " was decommissioned, so it is not a part of the cluster any more. To "
+                  "use this machine again, empty its data directories and format them "
+                  "with 'conclave storage format'"),
         v1::Error::BROKER_DECOMMISSIONED);
   }
   for (const auto& [id, other] : image.brokers()) {
@@ -119,14 +114,12 @@ absl::Status CheckDirectories(const MetadataImage& image, const Broker& broker) 
     for (const BrokerDirectory& directory : broker.directories) {
       if (other.FindDirectory(directory.id) == nullptr) continue;
       return MakeError(
-          v1::DUPLICATE_BROKER_REGISTRATION,
-          absl::StrCat(
-              "broker ", broker.id.value(), " at ", broker.endpoint, " has directory ",
-              directory.id.ToString(), ", which belongs to broker ", id.value(), " at ",
-              other.endpoint,
-              ": the data directory was copied. Format an empty one for this broker with 'conclave "
-              "storage format', or unregister broker ",
-              id.value(), " if it will not return"));
+          v1::DUPLICATE_BROKER_REGISTRATION, "broker ", broker.id.value(), " at ", broker.endpoint,
+          " has directory ", directory.id.ToString(), ", which belongs to broker ", id.value(),
+          " at ", other.endpoint,
+          ": the data directory was copied. Format an empty one for this broker with 'conclave "
+          "storage format', or unregister broker ",
+          id.value(), " if it will not return");
     }
   }
   return absl::OkStatus();
@@ -140,22 +133,20 @@ absl::Status CheckReplaceable(const Broker& old, const Broker& broker, const Ses
   const bool is_connected = sessions.IsConnected(old.id);
   if (!SharesDirectory(old, broker)) {
     if (is_connected) {
-      return MakeError(v1::DUPLICATE_BROKER_REGISTRATION,
-                       absl::StrCat(who,
-                                    " with other directories. Give one of the two brokers another "
-                                    "broker.id. If the disk was replaced, stop the old process "
-                                    "and start this one when its session has ended"));
+      return MakeError(v1::DUPLICATE_BROKER_REGISTRATION, who,
+                       " with other directories. Give one of the two brokers another "
+                       "broker.id. If the disk was replaced, stop the old process "
+                       "and start this one when its session has ended");
     }
     // The old process may have ended, but its session is still valid. After an election of the
     // controller, every session gets time to connect again.
-    return MakeError(v1::BROKER_SESSION_ALIVE,
-                     absl::StrCat(who,
-                                  " with other directories, which is not connected; retry after "
-                                  "its session has ended"));
+    return MakeError(v1::BROKER_SESSION_ALIVE, who,
+                     " with other directories, which is not connected; retry after "
+                     "its session has ended");
   }
   if (is_connected) {
-    return MakeError(v1::BROKER_SESSION_ALIVE,
-                     absl::StrCat(who, " that is still connected; retry after it has stopped"));
+    return MakeError(v1::BROKER_SESSION_ALIVE, who,
+                     " that is still connected; retry after it has stopped");
   }
   return absl::OkStatus();
 }
@@ -203,25 +194,21 @@ absl::StatusOr<Change<NoResponse>> UnregisterBroker(const MetadataImage& image,
                                                     Now now) {
   const Broker* broker = image.FindBroker(id);
   if (broker == nullptr) {
-    return MakeError(v1::BROKER_ID_NOT_REGISTERED,
-                     absl::StrCat("broker ", id.value(), " is not registered"));
+    return MakeError(v1::BROKER_ID_NOT_REGISTERED, "broker ", id.value(), " is not registered");
   }
   if (!broker->fenced || sessions.IsLive(id)) {
-    return MakeError(
-        v1::INVALID_REQUEST,
-        absl::StrCat("broker ", id.value(), " at ", broker->endpoint,
+    return MakeError(v1::INVALID_REQUEST, "broker ", id.value(), " at ", broker->endpoint,
                      " is running; stop it first, or let 'conclave broker decommission ",
-                     id.value(), "' empty and remove it"));
+                     id.value(), "' empty and remove it");
   }
   if (const auto& held = image.PartitionsOn(id); !held.empty()) {
     const PartitionId& first = *held.begin();
     return MakeError(
-        v1::INVALID_REQUEST,
-        absl::StrCat(
-            "broker ", id.value(), " still has ", held.size(), " replicas, for example of ",
-            image.FindTopic(first.topic)->name, "-", first.index.value(),
-            "; move them to other brokers and remove it with 'conclave broker decommission ",
-            id.value(), "'"));
+        v1::INVALID_REQUEST, "broker ", id.value(), " still has ", held.size(),
+        " replicas, for example of ", image.FindTopicIncludingDeleted(first.topic)->name, "-",
+        first.index.value(),
+        "; move them to other brokers and remove it with 'conclave broker decommission ",
+        id.value(), "'");
   }
   BatchBuilder builder(now.wall);
   AddUnregistration(image, *broker, builder);
@@ -238,11 +225,10 @@ absl::Status RequireStoredLevel(const MetadataImage& image,
                                 FeatureLevel highest_level, Now now, Batches& batches) {
   if (batches.empty() || request.stored_level() <= image.required_level()) return absl::OkStatus();
   if (request.stored_level() > highest_level) {
-    return MakeError(v1::UNSUPPORTED_VERSION,
-                     absl::StrCat("broker ", request.broker_id(), " has data of feature level ",
-                                  request.stored_level(),
-                                  ", which the active controller does not support. Start all "
-                                  "controllers with the version of the broker"));
+    return MakeError(v1::UNSUPPORTED_VERSION, "broker ", request.broker_id(),
+                     " has data of feature level ", request.stored_level(),
+                     ", which the active controller does not support. Start all "
+                     "controllers with the version of the broker");
   }
   v1::MetadataRecord record;
   record.mutable_feature_level()->set_feature_level(image.feature_level());

@@ -38,10 +38,10 @@ absl::StatusOr<Change<NoResponse>> UnregisterBroker(const MetadataImage& image,
                                                     const Sessions& sessions, BrokerId broker,
                                                     Now now);
 
-// A quorum that was recovered from an old copy may not know that the feature level was raised. If
-// the broker has data of a higher level, this function inserts a batch before `batches` that
-// requires that level again. No older node can then read the data. Returns UNSUPPORTED_VERSION if
-// the level is above `highest_level`, the highest one of the controller.
+// Restores a required feature level that a quorum recovery has lost, so that older nodes cannot
+// read newer data. If the broker has stored a higher level than the metadata requires, prepends a
+// batch that requires this level. Returns UNSUPPORTED_VERSION if the level exceeds `highest_level`,
+// the controller's maximum.
 absl::Status RequireStoredLevel(const MetadataImage& image,
                                 const v1::RegisterBrokerRequest& request,
                                 FeatureLevel highest_level, Now now, Batches& batches);

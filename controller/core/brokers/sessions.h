@@ -23,14 +23,16 @@ namespace conclave::controller {
 // - If the stream of an incarnation has broken three times in five minutes, only the timeout
 //   applies.
 //
-// A broker that may stop does not connect again, so its session ends together with its stream.
+// A broker that the controller has allowed to shut down does not connect again, so its session ends
+// together with its stream.
 //
 // The end of a stream is ignored if it belongs to another broker epoch than the session.
 class Sessions {
  public:
   Sessions(Duration timeout, Duration grace) : timeout_(timeout), grace_(grace) {}
 
-  // A running session gets the new timeout with its next heartbeat.
+  // Changes the session timeout and the grace period for reconnecting. A running session gets the
+  // new timeout with its next heartbeat.
   void SetTimes(Duration timeout, Duration grace) {
     timeout_ = timeout;
     grace_ = grace;
@@ -85,7 +87,7 @@ class Sessions {
     // When the session ends before its timeout, because its stream has broken and the broker has
     // not opened a new one. Never() if only the timeout applies.
     MonotonicTime early_at = MonotonicTime::Never();
-    // The session cannot end early before this time.
+    // Before this time, a broken heartbeat stream does not end the session.
     MonotonicTime full_until;
     // When this incarnation's stream broke within the last five minutes, oldest first; at most
     // three times.
@@ -100,8 +102,9 @@ class Sessions {
   Session& FindOrBegin(BrokerId broker, BrokerEpoch epoch, MonotonicTime now);
   void Revive(Session& session, MonotonicTime now) const;
   std::string WhyEnded(const Session& session) const;
-  // Returns true if the stream of another broker broke within one grace period before `now`. Also
-  // cancels the early ends of these brokers' sessions.
+  // Returns true if another broker's stream also broke within the last grace period, which suggests
+  // a network problem of the controller. The sessions of those brokers then keep their full
+  // timeout.
   bool IsBreakShared(BrokerId broker, MonotonicTime now);
 
   Duration timeout_;

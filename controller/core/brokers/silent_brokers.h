@@ -11,8 +11,8 @@
 
 namespace conclave::controller {
 
-// Returns how long no node must have heard from a broker before the controller fences it. Returns
-// zero below kContactLeaseLevel, because older brokers keep their leases for a session timeout.
+// Returns the time after which the controller fences a broker that no node hears from. Returns zero
+// below kContactLeaseLevel, because older brokers keep their leases for a session timeout.
 Duration SilenceLimit(Duration session_timeout, FeatureLevel level);
 
 // Finds a broker that no node hears from any more, long before its session times out
@@ -25,26 +25,29 @@ class SilentBrokers {
  public:
   // Forgets all brokers. Call it when the controller becomes active in `term`.
   void Reset(Term term);
-  // Sets the silence limit. With zero, the controller suspects no broker.
+  // Sets how long a broker may be unreachable for all nodes before it is fenced. Zero disables this
+  // detection.
   void SetLimit(Duration limit) { limit_ = limit; }
 
-  // Reports a broker that is unfenced. Does nothing if the broker is known as unfenced.
+  // Starts to monitor an unfenced broker. Does nothing if the broker is already monitored.
   void Add(BrokerId broker, MonotonicTime now);
-  // Reports that the batch at `index` fences or removes a broker. Does nothing if the broker is not
-  // known as unfenced.
+  // Stops monitoring a broker, which the metadata batch at `index` fences or unregisters. Does
+  // nothing if the broker is not monitored.
   void Remove(BrokerId broker, LogIndex index);
-  // Reports that an earlier controller may have fenced a broker as late as at `index`.
+  // Reports that an earlier controller may have fenced a broker in any batch up to `index`.
   void AssumeRemovalAt(LogIndex index) { last_removal_ = index; }
 
   void OnHeartbeat(const v1::BrokerHeartbeat& heartbeat, MonotonicTime now);
-  // Adds the limit, the contact lease and the suspicions to the reply for `broker`. The reply must
-  // have its commit index. `quorum_silence` is the time since a majority of the voters answered.
+  // Fills the failure detection fields of a heartbeat reply: the silence timeout, the lease of
+  // `broker`, and the brokers suspected to be dead. The reply must have its commit index.
+  // `quorum_silence` is the time since a majority of the voters answered.
   void FillReply(BrokerId broker, Duration quorum_silence, MonotonicTime now,
                  v1::BrokerHeartbeatReply& reply) const;
 
   // Returns a dead broker, which the caller must fence at once.
   std::optional<BrokerId> TakeDead(MonotonicTime now);
-  // Returns when to call TakeDead(); Never() while confirmations are missing.
+  // Returns when to call TakeDead(). Returns Never() until all other brokers have confirmed that a
+  // suspected broker is silent.
   MonotonicTime NextDeadline() const;
 
   Duration limit() const { return limit_; }
@@ -52,11 +55,13 @@ class SilentBrokers {
  private:
   struct Member {
     MonotonicTime heard_at;
-    // Every contact lease that a controller has granted to the broker ends by this time.
+    // The latest expiry of the broker's contact leases. Such a lease is a controller's promise not
+    // to fence the broker for silence.
     MonotonicTime lease_ends_at;
     // The metadata index in the broker's last heartbeat.
     LogIndex applied;
-    // The witnesses that confirm the silence, each with the time at which it was asked.
+    // The brokers that have confirmed that this broker is silent, each with the time of the
+    // controller's question.
     std::map<BrokerId, MonotonicTime> confirmations;
   };
 
@@ -67,9 +72,9 @@ class SilentBrokers {
   Duration limit_;
   // The unfenced brokers.
   std::map<BrokerId, Member> members_;
-  // The index of the last batch that has removed a member.
+  // The index of the last batch that has fenced or unregistered a broker.
   LogIndex last_removal_;
-  // The index of the batch that has last removed each broker.
+  // The index of the batch that has last fenced or unregistered each broker.
   std::map<BrokerId, LogIndex> removed_at_;
 };
 

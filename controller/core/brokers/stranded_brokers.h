@@ -9,8 +9,9 @@
 
 namespace conclave::controller {
 
-// Finds brokers that reach other voters but not the active controller, and decides when that
-// controller should hand over (docs/decisions/0094-half-working-nodes.md). Not thread-safe.
+// Finds brokers that reach other voters but not the active controller, and decides when the active
+// controller should transfer the Raft leadership (docs/decisions/0094-half-working-nodes.md). Not
+// thread-safe.
 class StrandedBrokers {
  public:
   // Forgets all brokers. Call this when the controller becomes active.
@@ -18,16 +19,16 @@ class StrandedBrokers {
 
   // Records that a heartbeat or a registration of the broker has arrived at this controller.
   void OnContact(BrokerId broker, MonotonicTime now);
-  // Records that another voter has referred the broker to this controller. Returns true if this
-  // controller should hand over to that voter.
+  // Call this when another voter has redirected the broker to this controller. Returns true if this
+  // controller should transfer the Raft leadership to that voter.
   bool OnReferral(BrokerId broker, MonotonicTime now);
   void OnHandOver(MonotonicTime now) { handed_over_at_ = now; }
 
  private:
   struct Entry {
-    // The time of the last contact or referral.
+    // When the broker last reached this controller, or another voter last redirected it here.
     MonotonicTime seen_at;
-    // The time of the first referral after the last contact.
+    // When a voter first redirected the broker here after the broker's last contact.
     std::optional<MonotonicTime> referred_at;
   };
 

@@ -104,7 +104,7 @@ v1::DescribeTopicsResponse DescribeTopics(
   v1::DescribeTopicsResponse response;
   if (request.names().empty()) {
     std::map<std::string, const Topic*> by_name;
-    for (const auto& [id, topic] : image.topics()) {
+    for (const auto& [id, topic] : image.topics_including_deleted()) {
       if (!topic->deletion && is_visible(topic->name)) by_name.emplace(topic->name, &*topic);
     }
     for (const auto& [name, topic] : by_name)
@@ -116,8 +116,8 @@ v1::DescribeTopicsResponse DescribeTopics(
     // A description can be large, so that repetitions could exhaust the memory.
     if (!named.insert(name).second) {
       out.set_name(name);
-      *out.mutable_error() = ErrorFromStatus(MakeError(
-          v1::INVALID_REQUEST, absl::StrCat("the request names topic ", name, " more than once")));
+      *out.mutable_error() = ErrorFromStatus(
+          MakeError(v1::INVALID_REQUEST, "the request names topic ", name, " more than once"));
       continue;
     }
     if (const Topic* topic = image.FindTopic(name); topic != nullptr && is_visible(name)) {

@@ -21,7 +21,7 @@ std::string FullDiskAdvice(const MetadataImage& image, BrokerId broker) {
   bool has_retention = false;
   bool has_compaction = false;
   bool has_deleted = false;
-  for (const auto& [id, topic] : image.topics()) {
+  for (const auto& [id, topic] : image.topics_including_deleted()) {
     if (IsInternalTopicName(topic->name) || !HasReplicaOn(*topic, broker)) continue;
     const auto policy = topic->configs.find("cleanup.policy");
     const bool only_compacted = policy != topic->configs.end() && policy->second == "compact";

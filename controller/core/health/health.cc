@@ -7,7 +7,6 @@
 #include <utility>
 #include <vector>
 
-#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "common/base/error/error.h"
@@ -119,7 +118,7 @@ class HealthAssessment {
 
   void AssessPartitions() {
     std::map<Group, Partitions> groups;
-    for (const auto& [topic_id, topic] : in_.image.topics()) {
+    for (const auto& [topic_id, topic] : in_.image.topics_including_deleted()) {
       if (topic->deletion) continue;
       for (size_t i = 0; i < topic->partitions.size(); ++i) {
         const PartitionId id{topic_id, PartitionIndex(static_cast<int32_t>(i))};
@@ -137,7 +136,7 @@ class HealthAssessment {
     size_t count = 0;
     bool has_older_deletion = false;
     for (const auto& [unix_ms, id] : in_.image.deleted_topics()) {
-      const Topic& topic = *in_.image.FindTopic(id);
+      const Topic& topic = *in_.image.FindTopicIncludingDeleted(id);
       const std::string loss = DescribePossibleLoss(topic);
       if (!loss.empty() && ++count == 1) finding.set_cause(loss);
       has_older_deletion |= AwaitsOperator(in_.image, *topic.deletion);
@@ -305,12 +304,9 @@ class HealthAssessment {
         absl::StrCat("cannot end the transaction of the transactional id \"",
                      open.transactional_id(), "\", which began ", open.age_ms() / 1000, " s ago"),
         open.delay(),
-        absl::StrCat(absl::StrContains(open.delay(), NameWhileDeleted(""))
-                         ? "The topic is deleted. Start its brokers again, or run 'conclave topic "
-                           "delete NAME --purge'"
-                         : "Repair that partition",
-                     ". The transaction then ends by itself. Until then, its producer and "
-                     "consumers of committed records wait"));
+        "Repair that partition. If its topic is deleted, start its brokers again, or run 'conclave "
+        "topic delete NAME --purge'. The transaction then ends by itself. Until then, its producer "
+        "and consumers of committed records wait");
   }
 
   void AddTooManyProducers(const Broker& broker, const std::string& partition) {
@@ -401,7 +397,7 @@ class HealthAssessment {
     Partitions partitions;
     const std::string* first = nullptr;
     for (const auto& [id, damage] : damages) {
-      const Topic* topic = in_.image.FindTopic(id.topic);
+      const Topic* topic = in_.image.FindTopicIncludingDeleted(id.topic);
       if (topic == nullptr) continue;
       partitions[topic->name].push_back(id.index.value());
       if (first == nullptr) first = &damage.what;
@@ -422,7 +418,7 @@ class HealthAssessment {
     if (all.empty()) return;
     Partitions partitions;
     for (const ReplicaReports::SetAside& records : all) {
-      const Topic* topic = in_.image.FindTopic(records.partition.topic);
+      const Topic* topic = in_.image.FindTopicIncludingDeleted(records.partition.topic);
       if (topic == nullptr) continue;
       std::vector<int32_t>& indexes = partitions[topic->name];
       const int32_t index = records.partition.index.value();

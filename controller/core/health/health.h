@@ -27,10 +27,11 @@ struct HealthInputs {
   // heartbeat to this controller since it registered.
   const std::map<BrokerId, std::string>& fenced_reasons;
   const v1::DescribeQuorumResponse& quorum;
-  // See VoterSilence().
+  // How long a voter may be silent before it counts as down.
   Duration voter_silence;
   const BrokerAnswers& answers;
-  // See ControllerCore::other_histories().
+  // The brokers that may not register because their metadata has diverged from the controller's,
+  // with the reasons.
   std::map<BrokerId, std::string> other_histories = {};
   ControllerAnswers controller_answers = {};
   // The answers of fenced brokers, which may be running without a session.

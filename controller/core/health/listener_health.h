@@ -8,8 +8,8 @@
 
 namespace conclave::controller {
 
-// Returns a finding for each listener that an active broker lacks, or has with another protocol,
-// compared with the first active broker that has a listener with that name.
+// Returns a finding for each active broker's listener that is missing or has the wrong protocol.
+// The first active broker with a listener of that name defines the expected protocol.
 std::vector<v1::HealthFinding> FindListenerProblems(const MetadataImage& image);
 
 }  // namespace conclave::controller

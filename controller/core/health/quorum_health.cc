@@ -172,8 +172,8 @@ absl::StatusOr<std::vector<v1::HealthFinding>> FindObstaclesToStop(
       // Observers have no vote, so nothing depends on them.
       if (observer.node_id() == node.value()) return std::vector<v1::HealthFinding>();
     }
-    return MakeError(v1::INVALID_REQUEST, absl::StrCat("there is no controller ", node.value(),
-                                                       "; see 'conclave quorum status'"));
+    return MakeError(v1::INVALID_REQUEST, "there is no controller ", node.value(),
+                     "; see 'conclave quorum status'");
   }
   if (others >= Majority(quorum)) return std::vector<v1::HealthFinding>();
   return std::vector<v1::HealthFinding>{Finding(

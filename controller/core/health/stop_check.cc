@@ -80,13 +80,12 @@ absl::StatusOr<std::vector<v1::HealthFinding>> FindObstaclesToStop(const Metadat
                                                                    BrokerId broker,
                                                                    const std::set<BrokerId>& away) {
   if (image.FindBroker(broker) == nullptr) {
-    return MakeError(
-        v1::BROKER_ID_NOT_REGISTERED,
-        absl::StrCat("there is no broker ", broker.value(), "; see 'conclave broker list'"));
+    return MakeError(v1::BROKER_ID_NOT_REGISTERED, "there is no broker ", broker.value(),
+                     "; see 'conclave broker list'");
   }
   std::map<Need, std::map<std::string, std::vector<int32_t>>> needed;
   for (const PartitionId& id : image.PartitionsOn(broker)) {
-    const Topic& topic = *image.FindTopic(id.topic);
+    const Topic& topic = *image.FindTopicIncludingDeleted(id.topic);
     if (topic.deletion) continue;
     if (const auto need = NeedOf(image, topic, *image.FindPartition(id), broker, away)) {
       needed[*need][topic.name].push_back(id.index.value());

@@ -11,7 +11,7 @@
 
 namespace conclave::controller {
 
-// Finds the partitions that would be offline or under their minimum if `broker` was stopped.
+// Finds the partitions that would be offline or below min.insync.replicas if `broker` was stopped.
 // Brokers that are already stopping, and those in `away`, which do not work, do not count as
 // in-sync replicas. Returns BROKER_ID_NOT_REGISTERED if there is no such broker.
 absl::StatusOr<std::vector<v1::HealthFinding>> FindObstaclesToStop(const MetadataImage& image,

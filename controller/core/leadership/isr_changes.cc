@@ -45,19 +45,18 @@ class IsrChange {
  private:
   absl::Status Locate() {
     const auto topic = TopicId::FromBytes(proposal_.topic_id());
-    if (!topic || image_.FindTopic(*topic) == nullptr) {
-      return MakeError(v1::UNKNOWN_TOPIC_ID,
-                       absl::StrCat("topic ", topic ? topic->ToString() : "(no id)",
-                                    " does not exist; it may have been deleted"));
+    if (!topic || image_.FindTopicIncludingDeleted(*topic) == nullptr) {
+      return MakeError(v1::UNKNOWN_TOPIC_ID, "topic ", topic ? topic->ToString() : "(no id)",
+                       " does not exist; it may have been deleted");
     }
     id_ = {*topic, PartitionIndex(proposal_.partition())};
     before_ = image_.FindPartition(id_);
     if (before_ == nullptr) {
-      return MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION,
-                       absl::StrCat("topic ", image_.FindTopic(*topic)->name, " has no partition ",
-                                    proposal_.partition()));
+      return MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION, "topic ",
+                       image_.FindTopicIncludingDeleted(*topic)->name, " has no partition ",
+                       proposal_.partition());
     }
-    name_ = absl::StrCat(image_.FindTopic(*topic)->name, "-", id_.index.value());
+    name_ = absl::StrCat(image_.FindTopicIncludingDeleted(*topic)->name, "-", id_.index.value());
     return absl::OkStatus();
   }
 
@@ -67,7 +66,8 @@ class IsrChange {
     ChangeIsr(after, ProposedIsr(), Minimum());
     if (std::ranges::any_of(proposal_.new_isr(), &v1::IsrMember::is_future))
       FinishDirectoryMove(after);
-    if (proposal_.synced() && !IsUnsyncedAcknowledged(image_.FindTopic(id_.topic)->configs)) {
+    if (proposal_.synced() &&
+        !IsUnsyncedAcknowledged(image_.FindTopicIncludingDeleted(id_.topic)->configs)) {
       after.flush_policy = v1::FLUSH_POLICY_FSYNC;
     }
     return after;
@@ -91,8 +91,8 @@ class IsrChange {
       }
     }
     if (after.leader == kNoBroker) {
-      return MakeError(v1::ELIGIBLE_LEADERS_NOT_AVAILABLE,
-                       absl::StrCat("only broker ", before_->leader.value(), " can lead ", name_));
+      return MakeError(v1::ELIGIBLE_LEADERS_NOT_AVAILABLE, "only broker ", before_->leader.value(),
+                       " can lead ", name_);
     }
     if (!before_->InIsr(after.leader)) ChangeIsr(after, {after.leader}, Minimum());
     after.leader_epoch = before_->leader_epoch + 1;
@@ -100,7 +100,7 @@ class IsrChange {
   }
 
   size_t Minimum() const {
-    return EffectiveMinInsyncReplicas(image_.FindTopic(id_.topic)->configs,
+    return EffectiveMinInsyncReplicas(image_.FindTopicIncludingDeleted(id_.topic)->configs,
                                       before_->ReplicasForMinIsr());
   }
 
@@ -133,11 +133,9 @@ class IsrChange {
                        LeaderHint());
     }
     if (PartitionEpoch(proposal_.partition_epoch()) != before_->partition_epoch) {
-      return MakeError(
-          v1::INVALID_UPDATE_VERSION,
-          absl::StrCat(name_, " is at partition epoch ", before_->partition_epoch.value(),
-                       ", but the proposal is based on epoch ", proposal_.partition_epoch(),
-                       "; wait for the metadata and propose again"));
+      return MakeError(v1::INVALID_UPDATE_VERSION, name_, " is at partition epoch ",
+                       before_->partition_epoch.value(), ", but the proposal is based on epoch ",
+                       proposal_.partition_epoch(), "; wait for the metadata and propose again");
     }
     return absl::OkStatus();
   }
@@ -151,17 +149,15 @@ class IsrChange {
         continue;
       }
       if (!seen.insert(id).second || !before_->HasReplica(id)) {
-        return MakeError(
-            v1::INVALID_REQUEST,
-            absl::StrCat("the ISR proposed for ", name_, " names broker ", id.value(),
-                         before_->HasReplica(id) ? " twice" : ", which has no replica of it"));
+        return MakeError(v1::INVALID_REQUEST, "the ISR proposed for ", name_, " names broker ",
+                         id.value(),
+                         before_->HasReplica(id) ? " twice" : ", which has no replica of it");
       }
       RETURN_IF_ERROR(CheckEligible(id, BrokerEpoch(member.broker_epoch())));
     }
     if (!seen.contains(proposer_)) {
-      return MakeError(v1::INVALID_REQUEST,
-                       absl::StrCat("the ISR proposed for ", name_,
-                                    " does not contain its leader, broker ", proposer_.value()));
+      return MakeError(v1::INVALID_REQUEST, "the ISR proposed for ", name_,
+                       " does not contain its leader, broker ", proposer_.value());
     }
     return absl::OkStatus();
   }
@@ -169,17 +165,16 @@ class IsrChange {
   absl::Status CheckFuture(BrokerId id, BrokerEpoch epoch) const {
     if (before_->future() != nullptr && before_->future()->broker == id)
       return CheckEligible(FutureIdOf(id), epoch);
-    return MakeError(v1::INVALID_REQUEST,
-                     absl::StrCat("broker ", id.value(), " has no future replica of ", name_));
+    return MakeError(v1::INVALID_REQUEST, "broker ", id.value(), " has no future replica of ",
+                     name_);
   }
 
   // `member` is the id of a broker or of its future replica.
   absl::Status CheckEligible(BrokerId member, BrokerEpoch epoch) const {
     const BrokerId id = BrokerOf(member);
     const auto ineligible = [&](std::string why) {
-      return MakeError(v1::INELIGIBLE_REPLICA,
-                       absl::StrCat("broker ", id.value(), " cannot join the ISR of ", name_, ": ",
-                                    std::move(why)));
+      return MakeError(v1::INELIGIBLE_REPLICA, "broker ", id.value(), " cannot join the ISR of ",
+                       name_, ": ", std::move(why));
     };
     const Broker* broker = image_.FindBroker(id);
     if (broker == nullptr) return ineligible("it is not registered");

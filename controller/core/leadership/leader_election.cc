@@ -21,19 +21,17 @@ absl::Status ElectionError(v1::ElectionType type, const std::string& name,
           v1::ELECTION_NOT_NEEDED,
           leader + "; an unclean election is only possible for partitions without a leader");
     }
-    return MakeError(
-        v1::ELIGIBLE_LEADERS_NOT_AVAILABLE,
-        absl::StrCat("no broker that holds a replica of ", name, " is active; start one of them"));
+    return MakeError(v1::ELIGIBLE_LEADERS_NOT_AVAILABLE, "no broker that holds a replica of ", name,
+                     " is active; start one of them");
   }
   const BrokerId preferred = partition.replicas.front().broker;
   if (partition.leader == preferred) {
     return MakeError(v1::ELECTION_NOT_NEEDED, leader + ", as preferred");
   }
-  return MakeError(
-      v1::ELIGIBLE_LEADERS_NOT_AVAILABLE,
-      absl::StrCat("broker ", preferred.value(), ", preferred for ", name,
+  return MakeError(v1::ELIGIBLE_LEADERS_NOT_AVAILABLE, "broker ", preferred.value(),
+                   ", preferred for ", name,
                    ", cannot lead now: it is not active, not in sync or not reachable, or its disk "
-                   "hung or was full within the last minute; see 'conclave cluster health'"));
+                   "hung or was full within the last minute; see 'conclave cluster health'");
 }
 
 }  // namespace
@@ -43,9 +41,8 @@ absl::StatusOr<Change<v1::ElectLeadersResponse>> ElectLeaders(
     const v1::ElectLeadersRequest& request, Now now) {
   if (request.type() != v1::ELECTION_TYPE_PREFERRED &&
       request.type() != v1::ELECTION_TYPE_UNCLEAN) {
-    return MakeError(v1::INVALID_REQUEST,
-                     absl::StrCat("election type ", static_cast<int>(request.type()),
-                                  " is unknown; use preferred or unclean"));
+    return MakeError(v1::INVALID_REQUEST, "election type ", static_cast<int>(request.type()),
+                     " is unknown; use preferred or unclean");
   }
   ASSIGN_OR_RETURN(const auto ids,
                    FindPartitions(image, request.topic(),

@@ -106,7 +106,7 @@ std::vector<PartitionId> LeadershipPlan::PartitionsIn(BrokerId broker,
 
 bool LeadershipPlan::IsUncleanAllowed(const PartitionId& id) const {
   if (unclean_once_.contains(id) || unclean_.contains(id.topic)) return true;
-  const Topic& topic = *image_.FindTopic(id.topic);
+  const Topic& topic = *image_.FindTopicIncludingDeleted(id.topic);
   // A deleted topic has no unclean elections: no client needs it, and an undelete must be able to
   // report a possible loss.
   return !topic.deletion && IsUncleanElectionEnabled(topic.configs) &&
@@ -114,7 +114,7 @@ bool LeadershipPlan::IsUncleanAllowed(const PartitionId& id) const {
 }
 
 size_t LeadershipPlan::MinimumOf(const PartitionId& id) const {
-  return EffectiveMinInsyncReplicas(image_.FindTopic(id.topic)->configs,
+  return EffectiveMinInsyncReplicas(image_.FindTopicIncludingDeleted(id.topic)->configs,
                                     Current(id).ReplicasForMinIsr());
 }
 
@@ -173,7 +173,7 @@ std::optional<BrokerId> LeadershipPlan::FurthestCandidate(const PartitionId& id,
   // An election that an operator has requested after a recovery must leave a warning.
   if (AwaitsFirstElection(image_, partition) && unclean_once_.contains(id)) return std::nullopt;
   // This election may lose records, so it waits until the topic is undeleted.
-  if (image_.FindTopic(id.topic)->deletion && !FurthestHasAllRecords(partition))
+  if (image_.FindTopicIncludingDeleted(id.topic)->deletion && !FurthestHasAllRecords(partition))
     return std::nullopt;
   std::optional<BrokerId> furthest;
   std::optional<ReplicaEnd> greatest;
@@ -602,7 +602,7 @@ void LeadershipPlan::ElectPreferred(const PartitionId& id) {
 }
 
 void LeadershipPlan::ClearElrs(TopicId topic) {
-  const size_t count = image_.FindTopic(topic)->partitions.size();
+  const size_t count = image_.FindTopicIncludingDeleted(topic)->partitions.size();
   for (size_t i = 0; i < count; ++i) {
     const PartitionId id{topic, PartitionIndex(static_cast<int32_t>(i))};
     if (Current(id).leader != kNoBroker) ClearElr(Edit(id));
@@ -610,7 +610,7 @@ void LeadershipPlan::ClearElrs(TopicId topic) {
 }
 
 void LeadershipPlan::SetFlushPolicy(TopicId topic, v1::FlushPolicy policy) {
-  const size_t count = image_.FindTopic(topic)->partitions.size();
+  const size_t count = image_.FindTopicIncludingDeleted(topic)->partitions.size();
   for (size_t i = 0; i < count; ++i) {
     const PartitionId id{topic, PartitionIndex(static_cast<int32_t>(i))};
     if (Current(id).flush_policy == policy) continue;
@@ -621,7 +621,7 @@ void LeadershipPlan::SetFlushPolicy(TopicId topic, v1::FlushPolicy policy) {
 }
 
 void LeadershipPlan::BeginUndeleteEpoch(TopicId topic) {
-  const auto& before = image_.FindTopic(topic)->partitions;
+  const auto& before = image_.FindTopicIncludingDeleted(topic)->partitions;
   for (size_t i = 0; i < before.size(); ++i) {
     Partition& partition = Edit({topic, PartitionIndex(static_cast<int32_t>(i))});
     partition.leader_epoch = std::max(partition.leader_epoch, before[i].leader_epoch + 1);

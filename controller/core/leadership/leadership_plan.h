@@ -66,25 +66,28 @@ class LeadershipPlan {
   // Fences several brokers at once, so that none of them is elected in place of another. They must
   // be in the order in which their sessions ended: if they share an ISR, the last one stays in it.
   void Fence(const std::vector<Fenced>& brokers);
-  // Treats the replicas in a directory like those of a fenced broker. They stay in ELRs, and as the
-  // last members of ISRs, because the directory may return with all their records.
+  // Moves leaderships away from an offline directory, and removes its replicas from their ISRs. A
+  // replica stays in an ELR or as the last ISR member, because the directory may return with all
+  // records.
   void TakeOffline(BrokerId broker, const BrokerDirectory& directory);
 
-  // Makes a broker eligible. Partitions without a leader that it may lead get a leader.
+  // Makes a broker eligible for leadership, and elects leaders for the leaderless partitions that
+  // it can lead.
   void Unfence(BrokerId broker);
   // Moves leaderships away from a broker that is stopping, where another replica can lead. Removes
   // the broker from each ISR that still has its minimum size without it.
   void MoveLeadersAwayFrom(BrokerId broker);
   // Removes `broker` from the ISR and the ELR of its partitions with flush.policy=replicated,
   // because it may have lost acknowledged records there. Call this after an unclean stop. The
-  // broker must be fenced. This and the next two functions concern the replicas in `directory`.
+  // broker must be fenced. Affects only the replicas in `directory`.
   void HandleUncleanStop(BrokerId broker, DirectoryId directory);
-  // Like HandleUncleanStop(), for the partitions with flush.policy=fsync. Call this if the broker's
-  // disk may have lost synced records, as after a power loss.
+  // Removes `broker` from the ISR and the ELR of its partitions with flush.policy=fsync. Call this
+  // if the broker's disk may have lost synced records, as after a power loss. Affects only the
+  // replicas in `directory`.
   void HandlePowerLoss(BrokerId broker, DirectoryId directory);
   // Removes `broker` from the ISR and the ELR of its partitions with flush.policy=fsync, even as
   // the last member, because its journal has lost records. `what` describes the damage to an
-  // operator.
+  // operator. Affects only the replicas in `directory`.
   void HandleJournalDamage(BrokerId broker, DirectoryId directory, const std::string& what);
   // Removes the replicas that `broker` has reported as damaged from ISR and ELR. A damaged replica
   // whose log can be opened still serves its undamaged records in two cases: it is the leader and
@@ -151,8 +154,9 @@ class LeadershipPlan {
   bool IsUncleanAllowed(const PartitionId& id) const;
   size_t MinimumOf(const PartitionId& id) const;
   Partition& Edit(const PartitionId& id);
-  // Returns the eligible member of the ISR in the best Condition, the first in assignment order. A
-  // member of the ELR is chosen if there is none, or if only the member of the ELR is responsive.
+  // Chooses the leader for a clean election: the healthiest eligible ISR member, with ties broken
+  // by assignment order. Falls back to an ELR member if no ISR member is eligible, or if only the
+  // ELR member is responsive.
   std::optional<BrokerId> CleanCandidate(const Partition& partition) const;
   // Returns the replica with the greatest log end among those that stopped uncleanly. Returns
   // nullopt until all of them are back, and while ISR or ELR has a member.
@@ -167,7 +171,8 @@ class LeadershipPlan {
   // replica is eligible.
   std::optional<BrokerId> UncleanCandidate(const PartitionId& id, const Partition& partition) const;
 
-  // `compared` are the replicas whose logs are known to end no later than the leader's.
+  // Makes `leader` the partition's leader by an unclean election. `compared` are the replicas whose
+  // logs are known to end no later than the leader's.
   void SetUncleanLeader(const PartitionId& id, BrokerId leader, std::string why,
                         const std::vector<BrokerId>& compared);
   void SetLeaderAfterPowerLoss(const PartitionId& id, const PowerLossElection& election);
@@ -176,8 +181,8 @@ class LeadershipPlan {
   // and gets `why_none` as its note.
   void Elect(const PartitionId& id, const std::string& why_none);
   void RemoveFromIsr(const PartitionId& id, BrokerId broker);
-  // Removes a follower from the ISR if that keeps its minimum size, and the leader is in a better
-  // condition than the follower.
+  // Removes an unhealthy follower from the ISR. Does nothing if the ISR would fall below its
+  // minimum size, or if the leader is no healthier than the follower.
   void RemoveImpairedFollower(const PartitionId& id, BrokerId broker);
   // Removes a replica from ISR, ELR and the list of uncleanly stopped replicas. Elects a new leader
   // if this replica was the leader or the last member.
@@ -186,7 +191,8 @@ class LeadershipPlan {
   // could lead, adds it to `stopped_uncleanly`. It can then become the leader after its repair.
   void AwaitRepair(const PartitionId& id, BrokerId broker);
   void FenceReplica(const PartitionId& id, const Fenced& fenced);
-  // Moves a replica from the ISR or the ELR to `stopped_uncleanly`, if the partition may need it.
+  // Removes an uncleanly stopped replica from the ISR and the ELR. Adds it to `stopped_uncleanly`
+  // if a later election may need it as a candidate.
   void RemoveUncleanReplica(const PartitionId& id, BrokerId broker);
   // Cancels the moves within the broker that go to the directory or come from it.
   void CancelDirectoryMoves(BrokerId broker, DirectoryId directory);
@@ -200,7 +206,7 @@ class LeadershipPlan {
   std::set<DirectoryId> offline_;
   std::set<TopicId> unclean_;
   std::set<PartitionId> unclean_once_;
-  // The partitions that this plan has looked at. Some of them may be unchanged.
+  // Working copies of the partitions that this plan edits. Some may still equal the original.
   std::map<PartitionId, Partition> edited_;
 };
 

@@ -20,8 +20,9 @@ class DirectoryChooser {
   DirectoryChooser(const MetadataImage& image, const ReplicaReports& reports)
       : image_(image), reports_(reports) {}
 
-  // Returns a directory that is online. One that is decommissioned or cannot write is chosen only
-  // if there is no other. `leads` is true for a preferred leader; these are spread, too.
+  // Chooses an online directory of the broker for a new replica. A decommissioned or unwritable
+  // directory is the last resort. Set `leads` for a preferred leader, so that leaders are spread
+  // over the directories, too.
   DirectoryId Choose(const Broker& broker, bool leads = false);
 
  private:

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "controller/core/placement/reassignment.h"
 
@@ -21,10 +20,9 @@ PartitionMove NextMove(const Partition& before, v1::MoveReason reason) {
 
 absl::Status CheckBalanceLevel(const MetadataImage& image, const char* feature) {
   if (image.feature_level() >= kBalanceLevel) return absl::OkStatus();
-  return MakeError(v1::UNSUPPORTED_VERSION,
-                   absl::StrCat(feature, " needs feature level ", kBalanceLevel,
-                                ", but the cluster has level ", image.feature_level(),
-                                ". Upgrade all nodes, and run 'conclave cluster upgrade'"));
+  return MakeError(v1::UNSUPPORTED_VERSION, feature, " needs feature level ", kBalanceLevel,
+                   ", but the cluster has level ", image.feature_level(),
+                   ". Upgrade all nodes, and run 'conclave cluster upgrade'");
 }
 
 std::vector<BrokerId> PreviousBrokers(const Partition& partition) {

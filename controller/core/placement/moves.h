@@ -9,9 +9,9 @@
 
 namespace conclave::controller {
 
-// Starts and cancels the moves of a partition. It has at most one move at a time: to other brokers
-// (reassignment.h), or of one replica to another directory of its broker (v1::PartitionMove). A new
-// move replaces the running one.
+// Starts and cancels the moves of a partition. A partition has at most one move at a time: to other
+// brokers (reassignment.h), or of one replica to another directory of its broker
+// (v1::PartitionMove). A new move replaces the running one.
 
 // Returns UNSUPPORTED_VERSION unless the cluster has kBalanceLevel. The error names `feature`.
 absl::Status CheckBalanceLevel(const MetadataImage& image, const char* feature);
@@ -19,13 +19,13 @@ absl::Status CheckBalanceLevel(const MetadataImage& image, const char* feature);
 // Returns the brokers that had the partition before its running move, the preferred leader first.
 std::vector<BrokerId> PreviousBrokers(const Partition& partition);
 
-// Returns the partition at the start of a move to the brokers of `target`, which may end at once.
-// A broker that already has a replica keeps its directory.
+// Starts a reassignment to the brokers of `target`, and returns the new partition state. The
+// reassignment may complete at once. A broker that already has a replica keeps its directory.
 Partition BeginMove(const MetadataImage& image, const Partition& before,
                     std::vector<PartitionReplica> target, v1::MoveReason reason);
 
-// Returns the partition at the start of a move of one replica to the directory of `future`. The
-// partition must not be reassigned, and the cluster must have kBalanceLevel.
+// Starts to move one replica to the directory of `future`, and returns the new partition state. No
+// reassignment may be running, and the feature level must be at least kBalanceLevel.
 Partition BeginDirectoryMove(const Partition& before, const PartitionReplica& future,
                              v1::MoveReason reason);
 
@@ -33,11 +33,11 @@ Partition BeginDirectoryMove(const Partition& before, const PartitionReplica& fu
 // replica must not be electable, because the broker deletes what it has copied so far.
 Partition RedirectNewReplica(const Partition& before, const PartitionReplica& replica);
 
-// Lets the future replica replace the present one. It must have all committed records.
+// Replaces the current replica with the future replica, which must have all committed records.
 void FinishDirectoryMove(Partition& partition);
 
-// Returns the partition on its way back to the replicas from before its move. A new replica that is
-// in sync stays until all those are in sync, because it may have the only copy of some records.
+// Cancels the running move, and returns the new partition state. A new in-sync replica stays until
+// all previous replicas are in sync, because it may have the only copy of some records.
 Partition CancelMove(const MetadataImage& image, const Partition& before);
 
 // Adds the record for a change with the next partition epoch. Returns false if nothing has changed.

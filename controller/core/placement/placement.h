@@ -25,11 +25,12 @@ class Placement {
  public:
   explicit Placement(const MetadataImage& image);
 
-  // The number of eligible brokers, and of all registered ones. Decommissioned ones do not count.
+  // Returns the number of eligible brokers that are not decommissioned.
   size_t broker_count() const;
+  // Returns the number of registered brokers that are not decommissioned.
   size_t registered_count() const { return candidates_.size(); }
 
-  // Selects the topic whose balance counts for the following calls; nullptr means a new topic.
+  // Selects the topic whose replicas the following calls spread evenly; nullptr means a new topic.
   void BeginTopic(const Topic* topic);
 
   // Returns the brokers of each new partition, the leader first. `replicas` must not exceed
@@ -38,9 +39,9 @@ class Placement {
   std::vector<std::vector<BrokerId>> Place(size_t partitions, size_t replicas, Random& random,
                                            const Topic* topic = nullptr);
 
-  // Returns the new assignment of an existing partition, with `replicas` brokers. It keeps the
-  // brokers of `present` that are not in `gone`. New brokers take the positions of those that are
-  // gone, and then follow at the end. Returns nullopt if there are too few eligible brokers.
+  // Returns a new assignment with `replicas` brokers for an existing partition. Keeps the current
+  // brokers (`present`), except those in `gone`. New brokers first fill the vacated positions;
+  // further ones are appended. Returns nullopt if there are too few eligible brokers.
   std::optional<std::vector<BrokerId>> Replace(const std::vector<BrokerId>& present,
                                                const std::set<BrokerId>& gone, size_t replicas,
                                                Random& random);

@@ -50,7 +50,7 @@ std::map<std::string, std::vector<int32_t>> FindRackViolations(const MetadataIma
                           [](const auto& each) { return each.second.rack.empty(); }))
     return violations;
   const RackRule rule(image);
-  for (const auto& [id, topic] : image.topics()) {
+  for (const auto& [id, topic] : image.topics_including_deleted()) {
     for (size_t i = 0; i < topic->partitions.size() && !topic->deletion; ++i) {
       if (rule.IsBrokenBy(topic->partitions[i]))
         violations[topic->name].push_back(static_cast<int32_t>(i));

@@ -10,21 +10,22 @@
 
 namespace conclave::controller {
 
-// The rule for racks: no rack has two replicas of a partition more than another rack that has an
-// active broker without a replica. A broker without a rack counts as a separate rack, and
-// decommissioned brokers do not count.
+// Checks that a partition is spread evenly over racks. The rule is broken if rack A has at least
+// two more replicas than rack B, and B has an active broker without a replica. A broker without a
+// rack counts as a separate rack, and decommissioned brokers do not count.
 class RackRule {
  public:
   explicit RackRule(const MetadataImage& image);
 
-  // Judges the replicas that remain after a running move.
+  // Returns true if the partition breaks the rule. During a move, only the target replicas count.
   bool IsBrokenBy(const Partition& partition) const;
   // Returns the number of `brokers` in the rack of `broker`, which must be one of them.
   int CountInRackOf(BrokerId broker, const std::vector<BrokerId>& brokers) const;
 
  private:
-  // The number of each broker's rack, and the brokers of each rack that can take replicas.
+  // The rack index of each broker.
   std::map<BrokerId, size_t> rack_of_;
+  // For each rack index, the brokers that can take replicas.
   std::vector<std::vector<BrokerId>> available_;
 };
 
@@ -34,7 +35,7 @@ std::map<BrokerId, size_t> NumberRacks(const std::map<BrokerId, Broker>& brokers
 // Returns the partitions that break the rule, by the name of their topic.
 std::map<std::string, std::vector<int32_t>> FindRackViolations(const MetadataImage& image);
 
-// Returns a warning about these partitions, or nothing if there are none.
+// Returns a warning about the partitions that break the RackRule, or nothing if there are none.
 std::vector<v1::HealthFinding> FindRackProblems(const MetadataImage& image);
 
 }  // namespace conclave::controller

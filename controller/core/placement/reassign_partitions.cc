@@ -42,17 +42,14 @@ class Reassigner {
     RETURN_IF_ERROR(CheckAction());
     for (const BrokerId broker : without_) {
       if (image_.FindBroker(broker) != nullptr) continue;
-      return MakeError(
-          v1::BROKER_ID_NOT_REGISTERED,
-          absl::StrCat("broker ", broker.value(),
+      return MakeError(v1::BROKER_ID_NOT_REGISTERED, "broker ", broker.value(),
                        ", which the partitions are to leave, is not registered; see 'conclave "
-                       "broker list'"));
+                       "broker list'");
     }
     if (request_.replication_factor() < 0) {
-      return MakeError(v1::INVALID_REPLICATION_FACTOR,
-                       absl::StrCat(request_.replication_factor(),
-                                    " is not a valid replication factor; give 1 or more, or 0 "
-                                    "to keep the present one"));
+      return MakeError(v1::INVALID_REPLICATION_FACTOR, request_.replication_factor(),
+                       " is not a valid replication factor; give 1 or more, or 0 "
+                       "to keep the present one");
     }
     if (request_.brokers().empty()) return absl::OkStatus();
     if (request_.replication_factor() > 0 || !request_.without().empty()) {
@@ -63,8 +60,7 @@ class Reassigner {
     std::set<int32_t> seen;
     for (const int32_t broker : request_.brokers()) {
       if (!seen.insert(broker).second) {
-        return MakeError(v1::INVALID_REPLICA_ASSIGNMENT,
-                         absl::StrCat("broker ", broker, " is listed twice"));
+        return MakeError(v1::INVALID_REPLICA_ASSIGNMENT, "broker ", broker, " is listed twice");
       }
     }
     return absl::OkStatus();
@@ -141,27 +137,23 @@ class Reassigner {
     ASSIGN_OR_RETURN(const auto directory,
                      FindDirectory(image_, broker, request_.directory().path()));
     if (directory->offline || image_.balance().IsDecommissioned(broker, directory->id)) {
-      return MakeError(
-          v1::INVALID_REPLICA_ASSIGNMENT,
-          absl::StrCat("the directory ", directory->path, " of broker ", broker.value(), " is ",
-                       directory->offline ? "offline" : "being decommissioned"));
+      return MakeError(v1::INVALID_REPLICA_ASSIGNMENT, "the directory ", directory->path,
+                       " of broker ", broker.value(), " is ",
+                       directory->offline ? "offline" : "being decommissioned");
     }
     if (!CanHaveFuture(broker)) {
       return MakeError(
-          v1::INVALID_REQUEST,
-          absl::StrCat(
-              "a broker with the greatest possible id, ", broker.value(),
-              ", cannot move replicas between its directories; move them to other brokers"));
+          v1::INVALID_REQUEST, "a broker with the greatest possible id, ", broker.value(),
+          ", cannot move replicas between its directories; move them to other brokers");
     }
     if (!before.HasReplica(broker)) return before;
     if (before.IsReassigned() || (before.IsMoving() && before.future()->broker != broker)) {
       if (before.DirectoryOn(broker) == directory->id) return before;
       if (before.IsBeingAdded(broker) && !before.IsElectable(broker))
         return RedirectNewReplica(before, {broker, directory->id});
-      return MakeError(v1::INVALID_REQUEST,
-                       absl::StrCat(NameOf(id),
-                                    " is already moving. Wait for that, or cancel it with "
-                                    "'conclave topic reassign --cancel'"));
+      return MakeError(v1::INVALID_REQUEST, NameOf(id),
+                       " is already moving. Wait for that, or cancel it with "
+                       "'conclave topic reassign --cancel'");
     }
     Partition after = BeginDirectoryMove(before, {broker, directory->id}, reason_);
     SetLimit(id, before, after);
@@ -208,12 +200,10 @@ class Reassigner {
     }
     const auto brokers = placement_.Replace(present, gone, replicas, random_);
     if (brokers) return *brokers;
-    return MakeError(
-        v1::INVALID_REPLICATION_FACTOR,
-        absl::StrCat(NameOf(id), " cannot have ", replicas,
+    return MakeError(v1::INVALID_REPLICATION_FACTOR, NameOf(id), " cannot have ", replicas,
                      " replicas: ", placement_.broker_count(), " brokers are active",
                      without_.empty() ? "" : ", including those that the partition must leave",
-                     "; start more brokers or request fewer replicas"));
+                     "; start more brokers or request fewer replicas");
   }
 
   absl::StatusOr<PartitionReplica> ReplicaOn(const PartitionId& id, const Partition& before,
@@ -223,13 +213,12 @@ class Reassigner {
     }
     const Broker* found = image_.FindBroker(broker);
     if (found == nullptr || !found->IsEligible() || image_.balance().IsDecommissioned(broker)) {
-      return MakeError(v1::INVALID_REPLICA_ASSIGNMENT,
-                       absl::StrCat("broker ", broker.value(), ", which is to get a replica of ",
-                                    NameOf(id), ", is ",
-                                    found == nullptr      ? "not registered"
-                                    : found->IsEligible() ? "being decommissioned"
-                                                          : "not active",
-                                    "; see 'conclave broker list'"));
+      return MakeError(v1::INVALID_REPLICA_ASSIGNMENT, "broker ", broker.value(),
+                       ", which is to get a replica of ", NameOf(id), ", is ",
+                       found == nullptr      ? "not registered"
+                       : found->IsEligible() ? "being decommissioned"
+                                             : "not active",
+                       "; see 'conclave broker list'");
     }
     return PartitionReplica{broker, directories_.Choose(*found)};
   }

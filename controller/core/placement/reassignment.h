@@ -9,7 +9,7 @@
 
 namespace conclave::controller {
 
-// Moves a partition to other brokers (KIP-455). New replicas are added to the present ones and
+// Moves a partition to other brokers (KIP-455). New replicas are added to the current replicas and
 // catch up like any follower. Once all replicas of the target are in sync, the others are removed.
 // Leader election and ISR changes treat these replicas like any others, with two exceptions for
 // replicas that are being added. They do not count for the minimum ISR size. An unclean election

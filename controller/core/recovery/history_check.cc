@@ -13,7 +13,8 @@ namespace {
 bool KnowsAllTopics(const MetadataImage& image, const v1::RegisterBrokerRequest& request) {
   return std::ranges::all_of(request.topic_ids(), [&](const std::string& bytes) {
     const auto id = TopicId::FromBytes(bytes);
-    return id && (image.FindTopic(*id) != nullptr || image.purged_topics().Contains(*id));
+    return id &&
+           (image.FindTopicIncludingDeleted(*id) != nullptr || image.purged_topics().Contains(*id));
   });
 }
 
@@ -43,16 +44,14 @@ absl::Status CheckBrokerHistory(const MetadataImage& image,
                 "accept-history --data-dir BROKER_DIR --quorum-id=",
                 image.history().quorum.ToString(), "' with each of its data directories");
   return MakeError(
-      v1::BROKER_FENCED,
-      absl::StrCat(
-          "the controllers have a different history of the metadata than broker ",
-          request.broker_id(), ". The broker has ", ToString(seen),
-          continues ? ", and logs of topics that the controllers do not know" : "",
-          ". The controllers have ", ToString(image.history()), "; ", DescribeOrigin(image, seen),
-          ". The broker stays fenced and keeps all its logs. To keep the broker's metadata, stop "
-          "the controllers and run 'conclave quorum recover --from-broker BROKER_DIR --data-dir "
-          "CONTROLLER_DIR'. To discard it, ",
-          acceptance));
+      v1::BROKER_FENCED, "the controllers have a different history of the metadata than broker ",
+      request.broker_id(), ". The broker has ", ToString(seen),
+      continues ? ", and logs of topics that the controllers do not know" : "",
+      ". The controllers have ", ToString(image.history()), "; ", DescribeOrigin(image, seen),
+      ". The broker stays fenced and keeps all its logs. To keep the broker's metadata, stop "
+      "the controllers and run 'conclave quorum recover --from-broker BROKER_DIR --data-dir "
+      "CONTROLLER_DIR'. To discard it, ",
+      acceptance);
 }
 
 absl::Status CheckNotReplaced(const MetadataImage& image, const v1::BrokerHistory& broker) {
@@ -60,22 +59,20 @@ absl::Status CheckNotReplaced(const MetadataImage& image, const v1::BrokerHistor
   if (quorum.IsNone() || std::ranges::count(broker.replaced_quorum_ids(), quorum.ToBytes()) == 0) {
     return absl::OkStatus();
   }
-  return MakeError(
-      v1::METADATA_BEHIND,
-      absl::StrCat("the controller that answered belongs to quorum ", quorum.ToString(),
+  return MakeError(v1::METADATA_BEHIND, "the controller that answered belongs to quorum ",
+                   quorum.ToString(),
                    ", which 'conclave quorum recover' has replaced. Nothing was "
                    "changed. Stop the controllers of that quorum, and start those of "
-                   "the recovered one"));
+                   "the recovered one");
 }
 
 absl::Status CheckSameHistory(const MetadataImage& image, const v1::BrokerHistory& broker) {
   const HistoryMark seen = HistoryMark::FromProto(broker.history());
   if (image.contents().Continues(seen)) return absl::OkStatus();
-  return MakeError(v1::METADATA_BEHIND,
-                   absl::StrCat("the broker has the metadata of ", ToString(seen),
-                                ", but the controller that answered has another history: ",
-                                ToString(image.history()),
-                                ". Nothing was changed. See 'conclave cluster health'"));
+  return MakeError(
+      v1::METADATA_BEHIND, "the broker has the metadata of ", ToString(seen),
+      ", but the controller that answered has another history: ", ToString(image.history()),
+      ". Nothing was changed. See 'conclave cluster health'");
 }
 
 }  // namespace conclave::controller

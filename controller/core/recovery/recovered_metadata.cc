@@ -66,8 +66,8 @@ absl::StatusOr<MetadataContents> RecoverMetadata(const MetadataImage& source, Qu
       Partition& partition = topic.Edit().partitions.Edit(i);
       if (std::max(partition.leader_epoch.value(), partition.partition_epoch.value()) >
           INT32_MAX - 3 * kRecoveryEpochStep) {
-        return MakeError(v1::INVALID_REQUEST, absl::StrCat("the epochs of topic ", topic->name,
-                                                           " are too large for another recovery"));
+        return MakeError(v1::INVALID_REQUEST, "the epochs of topic ", topic->name,
+                         " are too large for another recovery");
       }
       AwaitAllReplicas(partition);
       // The bucket may have a tier that the source does not know. With this pointer, the leader

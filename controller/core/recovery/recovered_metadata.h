@@ -24,9 +24,9 @@ absl::StatusOr<MetadataContents> RecoverMetadata(const MetadataImage& source, Qu
 // Returns true if the partition has had no election since a recovery of the quorum.
 bool AwaitsFirstElection(const MetadataImage& image, const Partition& partition);
 
-// For such a partition: returns why even the replica with the most records may lack acknowledged
-// ones, as a note for operators. Returns "" if it has them all, or if a report is missing.
-// `minimum` is the effective min.insync.replicas.
+// Returns why the first election after a quorum recovery needs an operator: even the longest
+// replica may lack acknowledged records. Returns "" if that replica is complete, or if a replica
+// has not reported its log end. `minimum` is the effective min.insync.replicas.
 std::string WhyOperatorMustElect(const PartitionId& id, const Partition& partition, size_t minimum,
                                  const ReplicaReports& reports);
 

@@ -21,29 +21,26 @@ namespace {
 absl::Status CheckCount(const MetadataImage& image, const Topic& topic, int64_t wanted) {
   const auto present = static_cast<int64_t>(topic.partitions.size());
   if (wanted < present) {
-    return MakeError(v1::INVALID_PARTITIONS,
-                     absl::StrCat("topic ", topic.name, " has ", present,
-                                  " partitions. The number cannot be reduced to ", wanted,
-                                  "; create another topic instead"));
+    return MakeError(v1::INVALID_PARTITIONS, "topic ", topic.name, " has ", present,
+                     " partitions. The number cannot be reduced to ", wanted,
+                     "; create another topic instead");
   }
   if (wanted - present > kMaxPartitionsPerRequest) {
-    return MakeError(v1::INVALID_PARTITIONS,
-                     absl::StrCat(wanted - present, " partitions cannot be added at once to topic ",
-                                  topic.name, "; the limit is ", kMaxPartitionsPerRequest));
+    return MakeError(v1::INVALID_PARTITIONS, wanted - present,
+                     " partitions cannot be added at once to topic ", topic.name, "; the limit is ",
+                     kMaxPartitionsPerRequest);
   }
   // The folder of a log has the topic's name and the partition's number, in at most 255 bytes.
   constexpr int64_t kMaxPartitionsPerTopic = 100'000;
   if (wanted > present && wanted > kMaxPartitionsPerTopic) {
-    return MakeError(v1::INVALID_PARTITIONS,
-                     absl::StrCat("topic ", topic.name, " can have at most ",
-                                  kMaxPartitionsPerTopic, " partitions; use several topics"));
+    return MakeError(v1::INVALID_PARTITIONS, "topic ", topic.name, " can have at most ",
+                     kMaxPartitionsPerTopic, " partitions; use several topics");
   }
   const size_t in_all = image.visible_partition_count() + static_cast<size_t>(wanted - present);
   if (in_all > kMaxPartitionsPerCluster) {
-    return MakeError(v1::INVALID_PARTITIONS,
-                     absl::StrCat("the cluster has ", image.visible_partition_count(),
-                                  " partitions; the limit is ", kMaxPartitionsPerCluster,
-                                  ". Delete topics or request fewer partitions"));
+    return MakeError(v1::INVALID_PARTITIONS, "the cluster has ", image.visible_partition_count(),
+                     " partitions; the limit is ", kMaxPartitionsPerCluster,
+                     ". Delete topics or request fewer partitions");
   }
   return absl::OkStatus();
 }
@@ -69,8 +66,8 @@ absl::StatusOr<std::vector<BrokerId>> ReadAssignment(const MetadataImage& image,
                                                      const v1::ReplicaAssignment& given,
                                                      size_t index, size_t replicas) {
   const auto invalid = [index](std::string why) {
-    return MakeError(v1::INVALID_REPLICA_ASSIGNMENT,
-                     absl::StrCat("the assignment of partition ", index, " ", std::move(why)));
+    return MakeError(v1::INVALID_REPLICA_ASSIGNMENT, "the assignment of partition ", index, " ",
+                     std::move(why));
   };
   if (given.broker_ids().empty()) return invalid("is empty");
   if (static_cast<size_t>(given.broker_ids_size()) != replicas) {
@@ -103,10 +100,8 @@ absl::StatusOr<Change<v1::CreatePartitionsResponse>> CreatePartitions(
   const Topic* topic = image.FindTopic(request.topic());
   if (topic == nullptr) return UnknownTopic(request.topic());
   if (IsInternalTopicName(topic->name)) {
-    return MakeError(
-        v1::INVALID_TOPIC,
-        absl::StrCat("topic ", topic->name,
-                     " belongs to the cluster; its number of partitions cannot be changed"));
+    return MakeError(v1::INVALID_TOPIC, "topic ", topic->name,
+                     " belongs to the cluster; its number of partitions cannot be changed");
   }
   RETURN_IF_ERROR(CheckCount(image, *topic, request.partitions()));
   // The new partitions get as many replicas as the first partition. Replicas that a running
@@ -130,15 +125,13 @@ absl::StatusOr<Change<v1::CreatePartitionsResponse>> CreatePartitions(
     placed.push_back(std::move(brokers));
   }
   if (!placed.empty() && placed.size() != added) {
-    return MakeError(v1::INVALID_REPLICA_ASSIGNMENT,
-                     absl::StrCat("the request adds ", added,
-                                  " partitions, but has assignments for ", placed.size()));
+    return MakeError(v1::INVALID_REPLICA_ASSIGNMENT, "the request adds ", added,
+                     " partitions, but has assignments for ", placed.size());
   }
   if (placed.empty() && replicas > placement.registered_count()) {
-    return MakeError(v1::INVALID_REPLICATION_FACTOR,
-                     absl::StrCat("the partitions of topic ", topic->name, " have ", replicas,
-                                  " replicas, but only ", placement.registered_count(),
-                                  " brokers are not being decommissioned; start more brokers"));
+    return MakeError(v1::INVALID_REPLICATION_FACTOR, "the partitions of topic ", topic->name,
+                     " have ", replicas, " replicas, but only ", placement.registered_count(),
+                     " brokers are not being decommissioned; start more brokers");
   }
   if (request.validate_only()) return change;
   if (placed.empty()) placed = placement.Place(added, replicas, random, topic);

@@ -6,7 +6,6 @@
 #include <set>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/config/replication_factor.h"
@@ -86,29 +85,22 @@ class TopicCreation {
     const auto id = TopicId::FromBytes(topic.topic_id());
     if (!id || id->IsNone()) {
       return MakeError(
-          v1::INVALID_REQUEST,
-          absl::StrCat(
-              "the requested id of topic ", topic.name(),
-              " is invalid: it needs 16 bytes that are not all zeros. Omit it or generate one"));
+          v1::INVALID_REQUEST, "the requested id of topic ", topic.name(),
+          " is invalid: it needs 16 bytes that are not all zeros. Omit it or generate one");
     }
     if (times_identified_.at(topic.topic_id()) > 1) {
-      return MakeError(
-          v1::INVALID_REQUEST,
-          absl::StrCat("the requested id of topic ", topic.name(),
-                       " occurs more than once in the request; generate one for each topic"));
+      return MakeError(v1::INVALID_REQUEST, "the requested id of topic ", topic.name(),
+                       " occurs more than once in the request; generate one for each topic");
     }
-    const Topic* holder = image_.FindTopic(*id);
+    const Topic* holder = image_.FindTopicIncludingDeleted(*id);
     if (holder != nullptr && !holder->deletion && holder->name != topic.name()) {
-      return MakeError(v1::INVALID_REQUEST,
-                       absl::StrCat("the requested id of topic ", topic.name(),
-                                    " belongs to another topic; generate another one"));
+      return MakeError(v1::INVALID_REQUEST, "the requested id of topic ", topic.name(),
+                       " belongs to another topic; generate another one");
     }
     if (image_.purged_topics().Contains(*id) || (holder != nullptr && holder->deletion)) {
       return MakeError(
-          v1::TOPIC_DELETED,
-          absl::StrCat(
-              "the requested id of topic ", topic.name(),
-              " belongs to a deleted topic. To create the topic again, generate another id"));
+          v1::TOPIC_DELETED, "the requested id of topic ", topic.name(),
+          " belongs to a deleted topic. To create the topic again, generate another id");
     }
     return *id;
   }
@@ -117,7 +109,7 @@ class TopicCreation {
   // answer.
   const Topic* FindEarlierCreation(const std::string& name, TopicId requested_id) const {
     if (requested_id.IsNone() || request_.validate_only()) return nullptr;
-    const Topic* topic = image_.FindTopic(requested_id);
+    const Topic* topic = image_.FindTopicIncludingDeleted(requested_id);
     return topic != nullptr && topic->name == name ? topic : nullptr;
   }
 
@@ -131,51 +123,45 @@ class TopicCreation {
     RETURN_IF_ERROR(CheckTopicName(name));
     // A colliding name would keep the cluster from creating its own topic later.
     if (requester_ == Requester::kUser && IsReservedTopicName(name)) {
-      return MakeError(v1::INVALID_TOPIC, absl::StrCat("topic name ", name,
-                                                       " is reserved for one of the cluster's own "
-                                                       "topics; choose another name"));
+      return MakeError(v1::INVALID_TOPIC, "topic name ", name,
+                       " is reserved for one of the cluster's own "
+                       "topics; choose another name");
     }
     if (times_named_.at(name) > 1) {
-      return MakeError(v1::INVALID_REQUEST,
-                       absl::StrCat("the request contains topic ", name, " more than once"));
+      return MakeError(v1::INVALID_REQUEST, "the request contains topic ", name, " more than once");
     }
     const Topic* existing = image_.FindColliding(name);
     if (existing != nullptr && existing->name == name) {
-      return MakeError(v1::TOPIC_ALREADY_EXISTS, absl::StrCat("topic ", name, " exists already"));
+      return MakeError(v1::TOPIC_ALREADY_EXISTS, "topic ", name, " exists already");
     }
     const auto earlier = canonical_names_.find(CanonicalTopicName(name));
     if (existing != nullptr || earlier != canonical_names_.end()) {
       return MakeError(
-          v1::INVALID_TOPIC,
-          absl::StrCat(
-              "topic name ", name, " collides with topic ",
-              existing != nullptr ? existing->name : earlier->second,
-              existing != nullptr ? "" : " of the same request",
-              ": names that differ only in '.' and '_' are not allowed. Choose another name"));
+          v1::INVALID_TOPIC, "topic name ", name, " collides with topic ",
+          existing != nullptr ? existing->name : earlier->second,
+          existing != nullptr ? "" : " of the same request",
+          ": names that differ only in '.' and '_' are not allowed. Choose another name");
     }
     return absl::OkStatus();
   }
 
   absl::Status CheckPartitionCount(int64_t partitions) const {
     if (partitions < 1 || partitions > kMaxPartitionsPerRequest) {
-      return MakeError(v1::INVALID_PARTITIONS,
-                       absl::StrCat(partitions,
-                                    " is not a valid number of partitions; a topic can be created "
-                                    "with 1 to ",
-                                    kMaxPartitionsPerRequest));
+      return MakeError(v1::INVALID_PARTITIONS, partitions,
+                       " is not a valid number of partitions; a topic can be created "
+                       "with 1 to ",
+                       kMaxPartitionsPerRequest);
     }
     const size_t count = static_cast<size_t>(partitions);
     if (partitions_ + count > static_cast<size_t>(kMaxPartitionsPerRequest)) {
-      return MakeError(
-          v1::INVALID_PARTITIONS,
-          absl::StrCat("the topics of this request have more than ", kMaxPartitionsPerRequest,
-                       " partitions in total; create this topic in another request"));
+      return MakeError(v1::INVALID_PARTITIONS, "the topics of this request have more than ",
+                       kMaxPartitionsPerRequest,
+                       " partitions in total; create this topic in another request");
     }
     if (image_.visible_partition_count() + partitions_ + count > kMaxPartitionsPerCluster) {
-      return MakeError(v1::INVALID_PARTITIONS,
-                       absl::StrCat("the cluster has ", image_.visible_partition_count(),
-                                    " partitions; the limit is ", kMaxPartitionsPerCluster,
-                                    ". Delete topics or request fewer partitions"));
+      return MakeError(v1::INVALID_PARTITIONS, "the cluster has ", image_.visible_partition_count(),
+                       " partitions; the limit is ", kMaxPartitionsPerCluster,
+                       ". Delete topics or request fewer partitions");
     }
     return absl::OkStatus();
   }
@@ -200,12 +186,11 @@ class TopicCreation {
     if (replicas < 1 || static_cast<size_t>(replicas) > registered) {
       return MakeError(
           v1::INVALID_REPLICATION_FACTOR,
-          absl::StrCat(
-              topic.has_replication_factor() ? "replication factor "
-                                             : "the cluster's default.replication.factor ",
-              replicas, " must be between 1 and ", registered, ", the number of registered brokers",
-              image_.brokers().size() > registered ? " that are not being decommissioned" : "",
-              ". Request fewer replicas or start more brokers"));
+          topic.has_replication_factor() ? "replication factor "
+                                         : "the cluster's default.replication.factor ",
+          replicas, " must be between 1 and ", registered, ", the number of registered brokers",
+          image_.brokers().size() > registered ? " that are not being decommissioned" : "",
+          ". Request fewer replicas or start more brokers");
     }
     return placement_.Place(static_cast<size_t>(partitions), static_cast<size_t>(replicas),
                             random_);
@@ -213,9 +198,8 @@ class TopicCreation {
 
   absl::StatusOr<Assignments> ReadAssignments(const v1::NewTopic& topic) const {
     if (topic.has_partitions() || topic.has_replication_factor()) {
-      return MakeError(v1::INVALID_REQUEST,
-                       absl::StrCat("topic ", topic.name(),
-                                    " has both assignments and counts; omit the counts"));
+      return MakeError(v1::INVALID_REQUEST, "topic ", topic.name(),
+                       " has both assignments and counts; omit the counts");
     }
     RETURN_IF_ERROR(CheckPartitionCount(topic.assignments_size()));
     Assignments assignments;
@@ -231,7 +215,8 @@ class TopicCreation {
     while (true) {
       const uint64_t high = random_.Next();
       const TopicId id = TopicId::FromRandom(high, random_.Next());
-      if (image_.FindTopic(id) == nullptr && !image_.purged_topics().Contains(id)) return id;
+      if (image_.FindTopicIncludingDeleted(id) == nullptr && !image_.purged_topics().Contains(id))
+        return id;
     }
   }
 
@@ -252,10 +237,9 @@ class TopicCreation {
     }
     const size_t bytes = records.ByteSizeLong();
     if (bytes_ + bytes > kMaxCreationBytes) {
-      return MakeError(
-          v1::INVALID_REQUEST,
-          absl::StrCat("the records of this request's topics take more than ", kMaxCreationBytes,
-                       " bytes; send topic ", name, " in another request, or with fewer replicas"));
+      return MakeError(v1::INVALID_REQUEST, "the records of this request's topics take more than ",
+                       kMaxCreationBytes, " bytes; send topic ", name,
+                       " in another request, or with fewer replicas");
     }
     bytes_ += bytes;
     batch_.MergeFrom(records);

@@ -42,7 +42,7 @@ class TopicDeleter {
     RETURN_IF_ERROR(Check(name, id));
     handled_.insert(id);
     result.set_topic_id(id.ToBytes());
-    if (const Topic* topic = image_.FindTopic(id)) AddRecord(*topic, result);
+    if (const Topic* topic = image_.FindTopicIncludingDeleted(id)) AddRecord(*topic, result);
     return absl::OkStatus();
   }
 
@@ -53,14 +53,14 @@ class TopicDeleter {
   absl::StatusOr<TopicId> Find(int number) const {
     const std::string& name = request_.names(number);
     if (!request_.topic_ids().empty() && request_.topic_ids_size() != request_.names_size()) {
-      return MakeError(v1::INVALID_REQUEST,
-                       absl::StrCat("the request has ", request_.names_size(), " names and ",
-                                    request_.topic_ids_size(), " ids; give none, or one for each"));
+      return MakeError(v1::INVALID_REQUEST, "the request has ", request_.names_size(),
+                       " names and ", request_.topic_ids_size(),
+                       " ids; give none, or one for each");
     }
     if (request_.topic_ids().empty() || request_.topic_ids(number).empty()) return FindByName(name);
     const auto id = TopicId::FromBytes(request_.topic_ids(number));
     if (id && image_.purged_topics().Contains(*id)) return *id;
-    const Topic* topic = id ? image_.FindTopic(*id) : nullptr;
+    const Topic* topic = id ? image_.FindTopicIncludingDeleted(*id) : nullptr;
     // The permission of the client was checked for the name.
     if (topic == nullptr || (topic->deletion ? topic->deletion->name : topic->name) != name)
       return UnknownTopic(name);
@@ -76,36 +76,31 @@ class TopicDeleter {
     }
     if (topic == nullptr && deleted->second.size() == 1) return deleted->second.front();
     if (topic == nullptr) {
-      return MakeError(v1::INVALID_REQUEST,
-                       absl::StrCat(deleted->second.size(), " deleted topics had the name ", name,
-                                    ". Nothing was purged. Choose one with --id; 'conclave topic "
-                                    "list --deleted' shows their ids"));
+      return MakeError(v1::INVALID_REQUEST, deleted->second.size(), " deleted topics had the name ",
+                       name,
+                       ". Nothing was purged. Choose one with --id; 'conclave topic "
+                       "list --deleted' shows their ids");
     }
     return MakeError(
-        v1::INVALID_REQUEST,
-        absl::StrCat("both an existing and a deleted topic have the name ", name,
-                     ". Nothing was purged. Choose one with --id: the existing topic has the id ",
-                     topic->id.ToString(),
-                     ", and 'conclave topic list --deleted' shows the others"));
+        v1::INVALID_REQUEST, "both an existing and a deleted topic have the name ", name,
+        ". Nothing was purged. Choose one with --id: the existing topic has the id ",
+        topic->id.ToString(), ", and 'conclave topic list --deleted' shows the others");
   }
 
   absl::Status Check(const std::string& name, TopicId id) const {
     if (requester_ == Requester::kUser && IsInternalTopicName(name)) {
-      return MakeError(
-          v1::INVALID_TOPIC,
-          absl::StrCat("topic ", name, " belongs to the cluster and cannot be deleted"));
+      return MakeError(v1::INVALID_TOPIC, "topic ", name,
+                       " belongs to the cluster and cannot be deleted");
     }
     if (handled_.contains(id)) {
-      return MakeError(v1::INVALID_REQUEST,
-                       absl::StrCat("the request contains topic ", name, " more than once"));
+      return MakeError(v1::INVALID_REQUEST, "the request contains topic ", name, " more than once");
     }
-    const Topic* topic = image_.FindVisibleTopic(id);
+    const Topic* topic = image_.FindTopicById(id);
     if (topic == nullptr || !IsProtectedFromDeletion(topic->configs)) return absl::OkStatus();
-    return MakeError(v1::POLICY_VIOLATION,
-                     absl::StrCat("topic ", name,
-                                  " is protected against deletion. If you want to delete it, "
-                                  "first run 'conclave topic alter ",
-                                  name, " --set ", kDeletionProtection, "=false'"));
+    return MakeError(v1::POLICY_VIOLATION, "topic ", name,
+                     " is protected against deletion. If you want to delete it, "
+                     "first run 'conclave topic alter ",
+                     name, " --set ", kDeletionProtection, "=false'");
   }
 
   // Returns why the cluster cannot keep the topic for an undelete; empty if it can.

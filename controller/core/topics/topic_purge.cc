@@ -39,7 +39,7 @@ Batches PurgeDueTopics(const MetadataImage& image, const ReplicaReports& reports
   for (const auto& [unix_ms, id] : image.deleted_topics()) {
     const bool has_expired = unix_ms <= now.wall.unix_millis() - retention.milliseconds();
     if (!has_expired && !is_room_needed) break;
-    const Topic& topic = *image.FindTopic(id);
+    const Topic& topic = *image.FindTopicIncludingDeleted(id);
     if (AwaitsOperator(image, *topic.deletion)) continue;
     if (has_expired) {
       builder.Add(PurgeRecord(id, absl::StrCat(kDeletedTopicRetentionKey, " has passed")));
@@ -62,7 +62,7 @@ void PurgeForNewPartitions(const MetadataImage& image, const MayPurge& may_purge
   BatchBuilder builder(now.wall);
   for (const auto& [unix_ms, id] : image.deleted_topics()) {
     if (purged >= created) break;
-    const Topic& topic = *image.FindTopic(id);
+    const Topic& topic = *image.FindTopicIncludingDeleted(id);
     const bool is_cluster_full =
         image.partition_count() + created - purged > kMaxPartitionsPerCluster;
     if (!is_cluster_full &&

@@ -18,7 +18,8 @@ namespace conclave::controller {
 using MayPurge = std::function<bool(const std::string& name)>;
 inline bool MayPurgeAll(const std::string&) { return true; }
 
-// `reason` must be empty below kUndeleteLevel.
+// Returns the metadata record that removes a topic permanently. `reason` must be empty if the
+// feature level is below kUndeleteLevel.
 v1::MetadataRecord PurgeRecord(TopicId id, const std::string& reason);
 
 // Returns a broker that needs the disk space of one of the topic's replicas, if there is one. A
@@ -26,7 +27,8 @@ v1::MetadataRecord PurgeRecord(TopicId id, const std::string& reason);
 std::optional<BrokerId> FindBrokerNeedingRoom(const MetadataImage& image, const Topic& topic,
                                               const ReplicaReports& reports);
 
-// Purges the deleted topics whose time is over, and those whose room a broker needs.
+// Purges the deleted topics whose undelete period has expired, and those whose disk space a broker
+// needs.
 Batches PurgeDueTopics(const MetadataImage& image, const ReplicaReports& reports, Now now);
 
 // Purges the oldest deleted topics until they have made room for the partitions that `batches`

@@ -4,7 +4,6 @@
 #include <utility>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/config/topic_config.h"
@@ -24,8 +23,7 @@ absl::Status NothingToUndelete(const MetadataImage& image, const std::string& na
           : "It was never deleted, or it has been purged; the log of the active controller then "
             "says why. 'conclave topic list --deleted' shows "
             "the topics that can be undeleted";
-  return MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION,
-                   absl::StrCat("there is no deleted topic ", name, ". ", why));
+  return MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION, "there is no deleted topic ", name, ". ", why);
 }
 
 // Returns the deleted topic that the request names. If the request is a repetition, the topic is
@@ -36,7 +34,7 @@ absl::StatusOr<const Topic*> FindTopicToUndelete(const MetadataImage& image,
   const std::string& name = request.name();
   if (!request.topic_id().empty()) {
     const Topic* topic =
-        image.FindTopic(TopicId::FromBytes(request.topic_id()).value_or(TopicId()));
+        image.FindTopicIncludingDeleted(TopicId::FromBytes(request.topic_id()).value_or(TopicId()));
     if (topic != nullptr &&
         (topic->deletion ? topic->deletion->name == name : topic->name == new_name))
       return topic;
@@ -44,45 +42,37 @@ absl::StatusOr<const Topic*> FindTopicToUndelete(const MetadataImage& image,
   }
   const std::vector<TopicId> ids = DeletedTopicsByName(image)[name];
   if (ids.empty()) return NothingToUndelete(image, name);
-  if (ids.size() == 1) return image.FindTopic(ids.front());
-  return MakeError(
-      v1::INVALID_REQUEST,
-      absl::StrCat(ids.size(), " deleted topics had the name ", name,
-                   ". Choose one with --id; 'conclave topic list --deleted' shows their ids"));
+  if (ids.size() == 1) return image.FindTopicIncludingDeleted(ids.front());
+  return MakeError(v1::INVALID_REQUEST, ids.size(), " deleted topics had the name ", name,
+                   ". Choose one with --id; 'conclave topic list --deleted' shows their ids");
 }
 
 absl::Status CheckNameIsFree(const MetadataImage& image, const std::string& name) {
   if (IsReservedTopicName(name)) {
     return MakeError(
-        v1::INVALID_TOPIC,
-        absl::StrCat(
-            "topic name ", name,
-            " is reserved for one of the cluster's own topics; choose another name with --as"));
+        v1::INVALID_TOPIC, "topic name ", name,
+        " is reserved for one of the cluster's own topics; choose another name with --as");
   }
   const Topic* other = image.FindColliding(name);
   if (other == nullptr) return absl::OkStatus();
-  return MakeError(
-      v1::TOPIC_ALREADY_EXISTS,
-      absl::StrCat("the name ", name, " is not free, because another topic has the name ",
-                   other->name, " now. Choose a free name with --as NEW"));
+  return MakeError(v1::TOPIC_ALREADY_EXISTS, "the name ", name,
+                   " is not free, because another topic has the name ", other->name,
+                   " now. Choose a free name with --as NEW");
 }
 
 absl::Status CheckClusterHasRoom(const MetadataImage& image, const Topic& topic) {
   if (image.visible_partition_count() + topic.partitions.size() <= kMaxPartitionsPerCluster)
     return absl::OkStatus();
-  return MakeError(v1::INVALID_PARTITIONS,
-                   absl::StrCat("the cluster has ", image.visible_partition_count(),
-                                " partitions; the limit is ", kMaxPartitionsPerCluster,
-                                ". Delete other topics first"));
+  return MakeError(v1::INVALID_PARTITIONS, "the cluster has ", image.visible_partition_count(),
+                   " partitions; the limit is ", kMaxPartitionsPerCluster,
+                   ". Delete other topics first");
 }
 
 absl::Status LossNotAllowed(const std::string& name, const std::string& loss) {
-  return WithCause(
-      MakeError(v1::POLICY_VIOLATION,
-                absl::StrCat("topic ", name, " was not undeleted: ", loss,
+  return WithCause(MakeError(v1::POLICY_VIOLATION, "topic ", name, " was not undeleted: ", loss,
                              ". Bring the missing brokers or disks back, and try again. To "
-                             "undelete the topic as it is, add --allow-loss")),
-      v1::Error::LOSS_NOT_ALLOWED);
+                             "undelete the topic as it is, add --allow-loss"),
+                   v1::Error::LOSS_NOT_ALLOWED);
 }
 
 }  // namespace

@@ -269,7 +269,7 @@ TEST_F(TopicsTest, EachTopicGetsItsOwnResultAndValidTopicsAreCreated) {
   EXPECT_EQ(codes, (std::vector<v1::ErrorCode>{v1::NONE, v1::INVALID_TOPIC, v1::INVALID_REQUEST,
                                                v1::INVALID_REQUEST, v1::NONE, v1::INVALID_TOPIC,
                                                v1::NONE, v1::INVALID_PARTITIONS}));
-  EXPECT_EQ(core.committed().topics().size(), 3u);
+  EXPECT_EQ(core.committed().topics_including_deleted().size(), 3u);
 }
 
 TEST_F(TopicsTest, ValidateOnlyChangesNothing) {

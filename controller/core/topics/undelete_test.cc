@@ -69,16 +69,16 @@ class UndeleteTest : public ::testing::Test, protected CoreHarness {
 
 TEST_F(UndeleteTest, ATopicComesBackAsItWas) {
   const TopicId id = Create("t", {{1, 2}, {2, 3}}, {{"retention.ms", "5"}});
-  const Topic before = *image().FindTopic(id);
+  const Topic before = *image().FindTopicIncludingDeleted(id);
   EXPECT_EQ(Delete("t").undeletable_for_ms(), 3'600'000);
-  EXPECT_EQ(image().FindTopic(std::string_view("t")), nullptr);
-  EXPECT_EQ(image().FindTopic(std::string_view("t~deleted")), nullptr);
-  EXPECT_EQ(image().FindVisibleTopic(id), nullptr);
+  EXPECT_EQ(image().FindTopic("t"), nullptr);
+  EXPECT_EQ(image().FindTopic("t~deleted"), nullptr);
+  EXPECT_EQ(image().FindTopicById(id), nullptr);
   EXPECT_EQ(image().visible_partition_count(), 0u);
   EXPECT_EQ(DescribeTopics(image(), {}, core.reports()).topics_size(), 0);
   EXPECT_EQ(ListDeletedTopics(image()).topics(0).name(), "t");
   EXPECT_EQ(Undelete("t"), v1::NONE);
-  EXPECT_EQ(*image().FindTopic(std::string_view("t")), before);
+  EXPECT_EQ(*image().FindTopic("t"), before);
   EXPECT_EQ(image().visible_partition_count(), 2u);
 }
 
@@ -98,7 +98,7 @@ TEST_F(UndeleteTest, TheNewNameMustBeFreeAndAllowed) {
   EXPECT_EQ(Undelete("a.b", "__consumer_offsets"), v1::INVALID_TOPIC);
   EXPECT_EQ(Undelete("a.b", "../x"), v1::INVALID_TOPIC);
   EXPECT_EQ(Undelete("a.b", "c"), v1::NONE);
-  EXPECT_EQ(image().FindTopic(std::string_view("c"))->id, old);
+  EXPECT_EQ(image().FindTopic("c")->id, old);
 }
 
 TEST_F(UndeleteTest, AnAmbiguousNameNeedsAnId) {
@@ -111,8 +111,8 @@ TEST_F(UndeleteTest, AnAmbiguousNameNeedsAnId) {
   EXPECT_THAT(Delete("t", /*purge=*/true).error().message(), HasSubstr("2 deleted topics"));
   EXPECT_EQ(Undelete("t", "", first), v1::NONE);
   EXPECT_FALSE(Delete("t", /*purge=*/true, second).has_error());
-  EXPECT_EQ(image().FindTopic(second), nullptr);
-  EXPECT_NE(image().FindVisibleTopic(first), nullptr);
+  EXPECT_EQ(image().FindTopicIncludingDeleted(second), nullptr);
+  EXPECT_NE(image().FindTopicById(first), nullptr);
 }
 
 TEST_F(UndeleteTest, AnIdPurgesOnlyTogetherWithTheNameThatWasChecked) {
@@ -121,7 +121,7 @@ TEST_F(UndeleteTest, AnIdPurgesOnlyTogetherWithTheNameThatWasChecked) {
   EXPECT_EQ(Delete("mine", /*purge=*/true, id).error().code(), v1::UNKNOWN_TOPIC_OR_PARTITION);
   EXPECT_EQ(Delete("secret~deleted", /*purge=*/true, id).error().code(),
             v1::UNKNOWN_TOPIC_OR_PARTITION);
-  EXPECT_NE(image().FindTopic(id), nullptr);
+  EXPECT_NE(image().FindTopicIncludingDeleted(id), nullptr);
 }
 
 TEST_F(UndeleteTest, TheWaitEndsAfterTheRetention) {
@@ -129,14 +129,14 @@ TEST_F(UndeleteTest, TheWaitEndsAfterTheRetention) {
   Delete("t");
   WaitOnWallClock(3'599'000);
   Beat(1);
-  EXPECT_NE(image().FindTopic(id), nullptr);
+  EXPECT_NE(image().FindTopicIncludingDeleted(id), nullptr);
   WaitOnWallClock(1'000);
   Beat(1);
   EXPECT_TRUE(image().purged_topics().Contains(id));
   Set("deleted.topic.retention.ms", "0");
   Create("t", {{1}});
   EXPECT_THAT(Delete("t").why_purged(), HasSubstr("deleted.topic.retention.ms"));
-  EXPECT_TRUE(image().topics().empty());
+  EXPECT_TRUE(image().topics_including_deleted().empty());
 }
 
 TEST_F(UndeleteTest, ADiskThatNeedsRoomPurgesOnlyTheDeletedTopicsOnIt) {
@@ -148,8 +148,8 @@ TEST_F(UndeleteTest, ADiskThatNeedsRoomPurgesOnlyTheDeletedTopicsOnIt) {
   v1::BrokerHeartbeat heartbeat = HeartbeatOf(1);
   heartbeat.add_directories_needing_room(P(visible).replicas[0].directory.ToBytes());
   Beat(heartbeat);
-  EXPECT_EQ(image().FindTopic(on_disk), nullptr);
-  EXPECT_NE(image().FindTopic(elsewhere), nullptr);
+  EXPECT_EQ(image().FindTopicIncludingDeleted(on_disk), nullptr);
+  EXPECT_NE(image().FindTopicIncludingDeleted(elsewhere), nullptr);
   EXPECT_THAT(Delete("c").why_purged(), HasSubstr("broker 1"));
 }
 
@@ -184,8 +184,8 @@ TEST_F(UndeleteTest, ANewTopicPurgesOnlyWhatItsCreatorMayDelete) {
   Do(core.CreateTopics(request, Requester::kUser, now,
                        [](const std::string& name) { return name == "mine"; }));
   Commit();
-  EXPECT_NE(image().FindTopic(foreign), nullptr);
-  EXPECT_EQ(image().FindTopic(own), nullptr);
+  EXPECT_NE(image().FindTopicIncludingDeleted(foreign), nullptr);
+  EXPECT_EQ(image().FindTopicIncludingDeleted(own), nullptr);
 }
 
 TEST_F(UndeleteTest, ATopicThatWasDeletedBeforeARecoveryIsNeverPurgedByTheCluster) {
@@ -243,7 +243,7 @@ class UndeleteBelowItsLevelTest : public UndeleteTest {
 TEST_F(UndeleteBelowItsLevelTest, ADeletionIsFinalAndNoTopicCanBeProtected) {
   Create("t", {{1}});
   EXPECT_THAT(Delete("t").why_purged(), HasSubstr("feature level"));
-  EXPECT_TRUE(image().topics().empty());
+  EXPECT_TRUE(image().topics_including_deleted().empty());
   v1::CreateTopicsRequest request;
   request.add_topics()->set_name("t");
   (*request.mutable_topics(0)->mutable_configs())["deletion.protection"] = "true";

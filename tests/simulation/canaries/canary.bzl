@@ -80,7 +80,7 @@ def tier_canary(name, source):
       name: the name of the edit.
       source: the changed source file. It must be one of the `separate_srcs` of its library.
     """
-    _faulty_library(name, source, [":log_canary_main", "//tests/simulation/tier:cases"])
+    _faulty_library(name, source, [":log_canary_main", "//tests/simulation/bucket:cases"])
     conclave_cc_test(
         name = name + "_canary_test",
         tags = ["canary"],

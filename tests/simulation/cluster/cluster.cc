@@ -4,10 +4,10 @@
 #include <optional>
 #include <utility>
 
+#include "broker/bucket/object_part_cache.h"
+#include "broker/bucket/tier_reader.h"
 #include "broker/log/segments/segment.h"
 #include "broker/partition/testing/blocking_read.h"
-#include "broker/tier/part_cache.h"
-#include "broker/tier/tier_reader.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/protobuf/printing.h"
@@ -232,7 +232,7 @@ void Cluster::DeleteRecords(
 const Topic* Cluster::FindTopic(const std::string& topic) const {
   for (int node = 0; node < plane_.nodes(); ++node) {
     if (!plane_.IsUp(node)) continue;
-    const Topic* found = plane_.ImageOf(node).FindTopic(std::string_view(topic));
+    const Topic* found = plane_.ImageOf(node).FindTopic(topic);
     if (found != nullptr) return found;
   }
   return nullptr;
@@ -261,7 +261,7 @@ int Cluster::LeaderOf(const std::string& topic, int partition) {
 
 std::string Cluster::WhyNotWhole(const std::string& topic) {
   if (const std::string why = plane_.WhyNotWhole(); !why.empty()) return why;
-  const Topic* found = ActiveImage()->FindTopic(std::string_view(topic));
+  const Topic* found = ActiveImage()->FindTopic(topic);
   if (found == nullptr) return topic + " is not there";
   for (size_t i = 0; i < found->partitions.size(); ++i) {
     const int index = static_cast<int>(i);
@@ -283,7 +283,7 @@ std::string Cluster::WhyNotWhole(const std::string& topic) {
 
 std::string Cluster::WhyNotEverythingIsWhole() {
   if (std::string why = plane_.WhyNotWhole(); !why.empty()) return why;
-  for (const auto& [id, topic] : ActiveImage()->topics()) {
+  for (const auto& [id, topic] : ActiveImage()->topics_including_deleted()) {
     if (topic->deletion) continue;
     if (std::string why = WhyNotWhole(topic->name); !why.empty()) return why;
   }
@@ -467,12 +467,12 @@ std::vector<std::optional<std::string>> Cluster::ReadAll(const std::string& topi
   // The copy of the store has no faults, and the cluster stands still meanwhile.
   bucket::BucketWorld copy;
   copy.store.objects() = plane_.bucket().objects();
-  tier::PartCache cache(copy.client, size_t{4} << 20);
-  const tier::TierReader uploaded({cache, replica.id(), replica.tier().pointer});
+  bucket::ObjectPartCache cache(copy.client, size_t{4} << 20);
+  const bucket::TierReader uploaded({cache, replica.id(), replica.metadata().tier.pointer});
   const auto read_at = [&](Offset from) -> absl::StatusOr<log::LogRead> {
     if (from >= replica.reader().local_start())
       return replica.log().Read(from, size_t{1} << 20, replica.high_watermark());
-    ASSIGN_OR_RETURN(tier::TierRead found, copy.Wait(uploaded.Read(from, size_t{1} << 20)));
+    ASSIGN_OR_RETURN(bucket::TierRead found, copy.Wait(uploaded.Read(from, size_t{1} << 20)));
     return std::move(found.read);
   };
   Offset at = replica.reader().start();

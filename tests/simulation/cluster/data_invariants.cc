@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "broker/log/small_files/partition_file.h"
+#include "broker/log/checkpoints/partition_file.h"
 #include "common/base/error/error.h"
 #include "common/data/metadata/offsets_topic.h"
 #include "common/data/metadata/partition_tier.h"
@@ -49,7 +49,7 @@ std::string DataInvariants::CheckAll() {
   for (int node = ControlPlane::kControllers; node < plane_.nodes(); ++node) {
     if (!plane_.IsUp(node)) continue;
     std::string broken;
-    for (const broker::ReplicaSet* shard : plane_.ShardsOf(node)) {
+    for (const broker::ReplicaManager* shard : plane_.ShardsOf(node)) {
       shard->partitions().ForEachReplica([&](const broker::Replica& replica) {
         const bool counts = plane_.FindReplica(node, replica.id()) == &replica;
         if (broken.empty() && counts) broken = CheckReplica(node, replica);
@@ -158,7 +158,7 @@ std::string DataInvariants::Compare(int node, const broker::Replica& replica, Se
 
 std::string DataInvariants::CheckLogStart(int node, const broker::Replica& replica,
                                           bool has_moved) {
-  const PartitionTier& tier = replica.tier();
+  const PartitionTier& tier = replica.metadata().tier;
   const Offset start = replica.log().log_start();
   Offset& uploaded = uploaded_below_[replica.id()];
   if (!tier.pointer.is_backup()) uploaded = std::max(uploaded, tier.end());
@@ -169,7 +169,7 @@ std::string DataInvariants::CheckLogStart(int node, const broker::Replica& repli
   deleted_below = std::max(deleted_below, deleted);
   if (deleted == Offset(0) || !plane_.ImageOf(node).bucket().is_set()) return "";
   // A replica that has just been opened does not have its settings yet.
-  const Topic* topic = plane_.ImageOf(node).FindTopic(replica.id().topic);
+  const Topic* topic = plane_.ImageOf(node).FindTopicIncludingDeleted(replica.id().topic);
   if (topic == nullptr || topic->own_configs.contains("retention.bytes")) return "";
   return "records below " + ToString(deleted) +
          " are deleted before their upload; the tier ends at " + ToString(uploaded);

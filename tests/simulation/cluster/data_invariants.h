@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "broker/log/small_files/compaction_state.h"
+#include "broker/log/checkpoints/compaction_state.h"
 #include "broker/partition/replica/replica.h"
 #include "common/base/buffer/buffer.h"
 #include "common/base/types/ids.h"

@@ -7,7 +7,7 @@ namespace conclave::cluster_sim {
 void MetadataCoverage::Observe(const MetadataImage& image) {
   if (image.position().index <= newest_.index) return;
   newest_ = image.position();
-  for (const auto& [id, topic] : image.topics()) {
+  for (const auto& [id, topic] : image.topics_including_deleted()) {
     const auto [known, added] = partitions_.try_emplace(id, topic->partitions);
     if (added) continue;
     CopyOnWriteVector<Partition>& before = known->second;

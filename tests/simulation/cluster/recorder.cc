@@ -3,7 +3,7 @@
 #include <optional>
 
 #include "broker/partition/replica/replica.h"
-#include "broker/partition/replica_set.h"
+#include "broker/partition/replica_manager.h"
 #include "common/base/error/error.h"
 #include "common/data/record/batch_check.h"
 #include "tests/history/check.h"
@@ -55,7 +55,7 @@ std::string Recorder::LifeOf(int node) {
 }
 
 void Recorder::Observe(int node, const MetadataImage& image, const std::string& topic) {
-  const Topic* found = image.FindTopic(std::string_view(topic));
+  const Topic* found = image.FindTopic(topic);
   if (found == nullptr) return;
   for (size_t i = 0; i < found->partitions.size(); ++i) {
     const Partition& partition = found->partitions[i];

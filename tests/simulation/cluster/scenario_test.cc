@@ -435,7 +435,7 @@ TEST_P(Scenario, InvalidRecordsInTheOffsetsTopicAreSkipped) {
     record.key = record.value = "junk";
     builder.Add(record);
     const Buffer junk = *builder.Finish();
-    ASSERT_TRUE(replica->Append(junk, *CheckBatch(junk)).ok());
+    ASSERT_TRUE(replica->appender().AppendAsLeader(junk, *CheckBatch(junk)).ok());
   }
   ASSERT_TRUE(more(5));
   for (int node = kFirstBroker; node < plane().nodes(); ++node) {

@@ -29,11 +29,11 @@
 #include "tests/simulation/cluster/offsets_workload.h"
 #include "tests/simulation/cluster/order_workload.h"
 #include "tests/simulation/cluster/producer_workload.h"
-#include "tests/simulation/cluster/queues/queue_workload.h"
 #include "tests/simulation/cluster/reassignment_workload.h"
 #include "tests/simulation/cluster/recorder.h"
 #include "tests/simulation/cluster/removal_workload.h"
 #include "tests/simulation/cluster/settings_workload.h"
+#include "tests/simulation/cluster/share/queue_workload.h"
 #include "tests/simulation/cluster/transactions/transaction_context.h"
 #include "tests/simulation/cluster/transactions/transaction_workload.h"
 #include "tests/simulation/cluster/undelete_workload.h"
@@ -363,8 +363,8 @@ class Run : private control_sim::ControlPlane::Observer {
     const MetadataImage& image = cluster_.plane().ImageOf(active);
     for (const PartitionId& id : image.PartitionsLedBy(kNoBroker)) {
       const Partition& partition = *image.FindPartition(id);
-      if (image.FindTopic(id.topic)->deletion) continue;
-      const std::string topic = image.FindTopic(id.topic)->name;
+      if (image.FindTopicIncludingDeleted(id.topic)->deletion) continue;
+      const std::string topic = image.FindTopicIncludingDeleted(id.topic)->name;
       const bool has_lost_log =
           partition.note.find("its journal is damaged") != std::string::npos ||
           (swarm_.loses_disks &&
@@ -573,7 +573,7 @@ class Run : private control_sim::ControlPlane::Observer {
     for (int node = control_sim::ControlPlane::kControllers; node < cluster_.plane().nodes();
          ++node) {
       if (!cluster_.plane().IsUp(node)) continue;
-      for (const broker::ReplicaSet* shard : cluster_.plane().ShardsOf(node)) {
+      for (const broker::ReplicaManager* shard : cluster_.plane().ShardsOf(node)) {
         coverage.Count("reads from files", shard->reads().finished());
         coverage.Count("outdated reads discarded", shard->reads().outdated());
       }

@@ -34,7 +34,7 @@ std::string StaleLeaders::CheckSilentFencings() {
 
 std::string StaleLeaders::CheckHasNoLease(int node) {
   std::string broken;
-  for (const broker::ReplicaSet* shard : plane_.ShardsOf(node)) {
+  for (const broker::ReplicaManager* shard : plane_.ShardsOf(node)) {
     shard->partitions().ForEachReplica([&](const broker::Replica& replica) {
       // A leader needs no lease if no other replica can be elected.
       if (replica.leader() == nullptr || replica.leader()->WasFollowedSince(MonotonicTime::Never()))
@@ -54,7 +54,7 @@ std::string StaleLeaders::Check() {
   std::string broken;
   for (int node = ControlPlane::kControllers; node < plane_.nodes(); ++node) {
     if (!plane_.IsUp(node)) continue;
-    for (const broker::ReplicaSet* shard : plane_.ShardsOf(node)) {
+    for (const broker::ReplicaManager* shard : plane_.ShardsOf(node)) {
       shard->partitions().ForEachReplica([&](const broker::Replica& replica) {
         if (broken.empty() && replica.leader() != nullptr)
           broken = CheckLeader(node, *shard, replica);
@@ -64,7 +64,7 @@ std::string StaleLeaders::Check() {
   return broken;
 }
 
-std::string StaleLeaders::CheckLeader(int node, const broker::ReplicaSet& shard,
+std::string StaleLeaders::CheckLeader(int node, const broker::ReplicaManager& shard,
                                       const broker::Replica& replica) {
   const MonotonicTime now = plane_.scheduler().now();
   auto& epochs = first_seen_[replica.id()];

@@ -54,7 +54,7 @@ std::optional<Topic> UndeleteWorkload::AnyTopic() {
   if (topics_.empty() || !cluster_.plane().IsUp(broker)) return std::nullopt;
   const TopicId id =
       std::next(topics_.begin(), static_cast<int>(random().Below(topics_.size())))->first;
-  const Topic* topic = cluster_.plane().ImageOf(broker).FindTopic(id);
+  const Topic* topic = cluster_.plane().ImageOf(broker).FindTopicIncludingDeleted(id);
   return topic == nullptr ? std::nullopt : std::optional(*topic);
 }
 
@@ -166,7 +166,8 @@ std::optional<Topic> UndeleteWorkload::AwaitVisible(TopicId id) {
   for (; cluster_.violation().empty() && cluster_.scheduler().now() < until;
        cluster_.RunFor(Duration::Milliseconds(200))) {
     if (cluster_.plane().Active() < 0) continue;
-    const Topic* topic = cluster_.plane().ImageOf(cluster_.plane().Active()).FindTopic(id);
+    const Topic* topic =
+        cluster_.plane().ImageOf(cluster_.plane().Active()).FindTopicIncludingDeleted(id);
     if (topic == nullptr) return std::nullopt;
     if (!topic->deletion) {
       why = cluster_.WhyNotWhole(topic->name);

@@ -156,7 +156,7 @@ void AdminWorkload::Listed(const std::map<std::string, Topic>& before,
 
 std::string AdminWorkload::CheckFinal(const MetadataImage& image) const {
   for (const auto& [name, topic] : topics_) {
-    const auto* found = image.FindTopic(std::string_view(name));
+    const auto* found = image.FindTopic(name);
     if (topic.deleted) {
       if (found != nullptr) return name + " still exists although its deletion was acknowledged";
     } else if (!topic.delete_tried) {

@@ -252,22 +252,22 @@ int ControlPlane::DiskWith(int broker, const broker::Replica& replica) const {
       disks.begin());
 }
 
-std::vector<broker::ReplicaSet*> ControlPlane::ShardsOf(int node) {
-  std::vector<broker::ReplicaSet*> shards;
-  for (broker::ServedDirectory& directory : BrokerAt(node).shards().directories()) {
-    for (broker::ServedDirectory::Member& member : directory.members()) {
+std::vector<broker::ReplicaManager*> ControlPlane::ShardsOf(int node) {
+  std::vector<broker::ReplicaManager*> shards;
+  for (broker::DataDirectoryManager& directory : BrokerAt(node).shards().directories()) {
+    for (broker::DataDirectoryManager::Member& member : directory.members()) {
       if (directory.failure().ok()) shards.push_back(&member.shard->replicas());
     }
   }
   return shards;
 }
 
-broker::ReplicaSet& ControlPlane::ShardOf(int node, const PartitionId& id) {
+broker::ReplicaManager& ControlPlane::ShardOf(int node, const PartitionId& id) {
   const std::vector<broker::Shard*>& shards = BrokerAt(node).shards().shards();
   const Partition* partition = ImageOf(node).FindPartition(id);
-  broker::ReplicaSet* other = &shards.front()->replicas();
+  broker::ReplicaManager* other = &shards.front()->replicas();
   for (broker::Shard* shard : shards) {
-    broker::ReplicaSet& replicas = shard->replicas();
+    broker::ReplicaManager& replicas = shard->replicas();
     if (replicas.scope().IsAssigned(id, partition)) return replicas;
     if (replicas.Find(id) != nullptr) other = &replicas;
   }
@@ -411,7 +411,7 @@ void ControlPlane::SetReplicaObserver(std::function<void(int, const broker::Repl
 
 void ControlPlane::ObserveReplicas(int node) {
   if (!replica_observer_) return;
-  for (broker::ReplicaSet* shard : ShardsOf(node)) {
+  for (broker::ReplicaManager* shard : ShardsOf(node)) {
     shard->SetReplicaObserver(
         [this, node](const broker::Replica& replica) { replica_observer_(node, replica); });
   }

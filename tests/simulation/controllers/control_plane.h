@@ -214,9 +214,9 @@ class ControlPlane {
   void RepairDisks();
   // The following functions need a broker that is up. The first one ignores directories that are
   // offline.
-  std::vector<broker::ReplicaSet*> ShardsOf(int broker);
+  std::vector<broker::ReplicaManager*> ShardsOf(int broker);
   // Returns the shard to which the broker's metadata assigns a partition; otherwise any shard.
-  broker::ReplicaSet& ShardOf(int broker, const PartitionId& id);
+  broker::ReplicaManager& ShardOf(int broker, const PartitionId& id);
   const broker::Replica* FindReplica(int broker, const PartitionId& id) {
     return ShardOf(broker, id).Find(id);
   }

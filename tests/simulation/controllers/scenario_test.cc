@@ -194,7 +194,7 @@ TEST_P(QuorumScenario, R5ALeaderThatCannotReceiveIsReplaced) {
   EXPECT_NE(plane_.Active(), deaf);
   plane_.wire().HealAll();
   WaitUntilWhole();
-  EXPECT_NE(plane_.ImageOf(deaf).FindTopic(std::string_view("x")), nullptr);
+  EXPECT_NE(plane_.ImageOf(deaf).FindTopic("x"), nullptr);
 }
 
 // R6 (consul#54): a leader was paused while another was elected and changed the metadata. When it

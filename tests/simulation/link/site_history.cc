@@ -19,7 +19,7 @@ SiteHistory::SiteHistory(cluster_sim::Cluster& cluster) : cluster_(cluster) {
 
 std::vector<Place> SiteHistory::Places() const {
   std::vector<Place> places;
-  for (const auto& [id, topic] : image_.topics()) {
+  for (const auto& [id, topic] : image_.topics_including_deleted()) {
     if (topic->deletion || topic->name.starts_with("__")) continue;
     for (int i = 0; i < std::ssize(topic->partitions); ++i) places.push_back({topic->name, i});
   }
@@ -27,12 +27,12 @@ std::vector<Place> SiteHistory::Places() const {
 }
 
 PartitionId SiteHistory::IdOf(const Place& place) const {
-  const Topic* topic = image_.FindTopic(std::string_view(place.topic));
+  const Topic* topic = image_.FindTopic(place.topic);
   return {topic == nullptr ? TopicId() : topic->id, PartitionIndex(place.partition)};
 }
 
 bool SiteHistory::IsCompacted(const Place& place) const {
-  const Topic* topic = image_.FindTopic(std::string_view(place.topic));
+  const Topic* topic = image_.FindTopic(place.topic);
   return topic != nullptr && ResolveTopicConfig(topic->configs, 3).compaction.has_value();
 }
 
@@ -59,7 +59,7 @@ void SiteHistory::OnImage(int, const MetadataImage& image) {
 }
 
 void SiteHistory::AddBatch(const PartitionId& id, const BatchHeader& header, const Buffer& batch) {
-  const Topic* topic = image_.FindTopic(id.topic);
+  const Topic* topic = image_.FindTopicIncludingDeleted(id.topic);
   if (topic == nullptr || topic->deletion) return;
   if (topic->name == kConsumerOffsetsTopic && !header.is_control())
     CHECK(VisitRecords(batch, [this](const RecordView& record) { AddGroupRecord(record); }).ok());
@@ -81,7 +81,7 @@ void SiteHistory::AddGroupRecord(const RecordView& record) {
     return;
   }
   const group::StoredOffset offset = group::ParseOffsetValue(*record.value).value();
-  const Topic* topic = image_.FindTopic(name->partition.topic);
+  const Topic* topic = image_.FindTopicIncludingDeleted(name->partition.topic);
   if (topic == nullptr || topic->deletion) return;
   listener_->OnOffset({topic->name, name->partition.index.value()}, name->group, offset);
   groups[name->group] = offset;

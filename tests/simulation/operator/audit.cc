@@ -27,8 +27,7 @@ absl::StatusOr<PartitionContents> ReadPartition(World& world, const PartitionId&
     ASSIGN_OR_RETURN(const auto fetched, world.Ask(fetch_methods::kFetch, fetch));
     const v1::FetchPartitionResult& part = fetched.partitions(0);
     if (part.next_offset() <= asked.offset())
-      return MakeError(v1::NOT_READY,
-                       absl::StrCat("the leader returns nothing at offset ", asked.offset()));
+      return MakeError(v1::NOT_READY, "the leader returns nothing at offset ", asked.offset());
     for (const v1::Record& record : part.records()) {
       for (const v1::RecordHeader& header : record.headers()) {
         if (header.key() == kNumberHeader)
@@ -47,7 +46,8 @@ absl::StatusOr<PartitionContents> ReadPartition(World& world, const PartitionId&
 
 absl::Status Audit(World& world, Model& model, const PartitionId& id) {
   ASSIGN_OR_RETURN(const PartitionContents contents, ReadPartition(world, id));
-  const std::string name = world.image().FindTopic(id.topic)->name + "-" + ToString(id.index);
+  const std::string name =
+      world.image().FindTopicIncludingDeleted(id.topic)->name + "-" + ToString(id.index);
   world.plane().WriteTrace(absl::StrCat("audit: ", name, " has ", contents.numbers.size(),
                                         " records below offset ", contents.last_stable_offset));
   model.Update();
@@ -71,8 +71,8 @@ std::string FindMissingDeadLetter(World& world, Model& model) {
     }
   }
   if (missing.empty()) return "";
-  const auto letters = ReadPartition(
-      world, {world.image().FindTopic(std::string_view(kDeadLetters))->id, PartitionIndex(0)});
+  const auto letters =
+      ReadPartition(world, {world.image().FindTopic(kDeadLetters)->id, PartitionIndex(0)});
   if (!letters.ok()) return Describe(letters.status());
   for (const auto& [offset, number] : letters->numbers)
     world.coverage().Count("dead letters found", missing.erase(number));

@@ -10,7 +10,8 @@ void Groups::Start(const std::string& group) {
   Stop(group);
   std::vector<std::string> topics;
   for (const PartitionId& id : ApplicationPartitions(world_.image())) {
-    if (id.index.value() == 0) topics.push_back(world_.image().FindTopic(id.topic)->name);
+    if (id.index.value() == 0)
+      topics.push_back(world_.image().FindTopicIncludingDeleted(id.topic)->name);
   }
   if (topics.empty()) return;
   world_.plane().WriteTrace("start " + group);
@@ -96,7 +97,8 @@ std::string Groups::FindUnread(const std::string& group) {
   for (const PartitionId& id : ApplicationPartitions(world_.image())) {
     for (const int64_t number : model_.Of(id).OwedTo(group)) {
       if (received_[group].contains(number)) continue;
-      return absl::StrCat("record ", number, " of ", world_.image().FindTopic(id.topic)->name, "-",
+      return absl::StrCat("record ", number, " of ",
+                          world_.image().FindTopicIncludingDeleted(id.topic)->name, "-",
                           id.index.value());
     }
   }

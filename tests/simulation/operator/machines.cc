@@ -128,9 +128,9 @@ void Machines::Restore() {
   world_.ReplaceCluster();
   world_.Await("the new cluster does not start", [this] { return world_.WhyNotWhole(); });
   admin_.Insist(admin_methods::kSetBucket.name, "url: 'file:///bucket' purpose: RESTORE");
-  for (const auto& [id, topic] : before.topics()) {
+  for (const auto& [id, topic] : before.topics_including_deleted()) {
     if (is_flushed && !topic->deletion && !topic->name.starts_with("__") &&
-        world_.image().FindTopic(id) == nullptr)
+        world_.image().FindTopicIncludingDeleted(id) == nullptr)
       world_.Check("the restore lacks the topic " + topic->name);
   }
   world_.coverage().Count("restores");

@@ -34,7 +34,7 @@ std::string ShareSetting(const MetadataImage& image, const std::string& key,
 
 std::vector<PartitionId> ApplicationPartitions(const MetadataImage& image) {
   std::vector<PartitionId> ids;
-  for (const auto& [topic_id, topic] : image.topics()) {
+  for (const auto& [topic_id, topic] : image.topics_including_deleted()) {
     if (topic->deletion || topic->name.starts_with("__") || topic->name == kDeadLetters) continue;
     for (const PartitionId& id : PartitionsOf(*topic)) ids.push_back(id);
   }
@@ -64,7 +64,7 @@ void Model::Update() {
 void Model::ApplySettings(const MetadataImage& image) {
   const bool starts_late = ShareSetting(image, "share.auto.offset.reset", "earliest") != "earliest";
   for (auto& [id, partition] : partitions_) {
-    const Topic* topic = image.FindTopic(id.topic);
+    const Topic* topic = image.FindTopicIncludingDeleted(id.topic);
     if (topic == nullptr) continue;
     if (image.links().CopyingLinkOf(id.topic) != 0) {
       for (const SentRecord& record : source_) partition.Sent(record);
@@ -105,11 +105,11 @@ void Model::AllowDeletionOfWhatNoDiskHas() {
 
 void Model::OnChange(const MetadataImage& before) {
   const MetadataImage& image = world_.image();
-  for (const auto& [id, old] : before.topics()) {
-    const Topic* topic = image.FindTopic(id);
+  for (const auto& [id, old] : before.topics_including_deleted()) {
+    const Topic* topic = image.FindTopicIncludingDeleted(id);
     topic == nullptr ? CheckPurge(*old) : OnTopicChange(before, *old, *topic);
   }
-  for (const auto& [id, topic] : image.topics()) FollowLink(before, *topic);
+  for (const auto& [id, topic] : image.topics_including_deleted()) FollowLink(before, *topic);
   Update();
 }
 
@@ -162,7 +162,7 @@ void Model::AllowLoss(const PartitionId& id) {
 }
 
 std::optional<PartitionId> Model::Find(const std::string& name, int partition) const {
-  const Topic* topic = world_.image().FindTopic(std::string_view(name));
+  const Topic* topic = world_.image().FindTopic(name);
   if (topic == nullptr || partition >= std::ssize(topic->partitions)) return std::nullopt;
   return PartitionId{topic->id, PartitionIndex(partition)};
 }
@@ -185,7 +185,7 @@ void Model::Requested(const google::protobuf::Message& request) {
       Of(*id).AllowDeletionBelow(asked.before_offset());
   }
   if (const auto* deletion = dynamic_cast<const v1::DeleteTopicsRequest*>(&request)) {
-    for (const auto& [id, topic] : world_.image().topics()) {
+    for (const auto& [id, topic] : world_.image().topics_including_deleted()) {
       if ((topic->deletion ? topic->deletion->name : topic->name) == deletion->names(0))
         deleted_[id] |= deletion->purge();
     }
@@ -220,14 +220,14 @@ void Model::DiskWasLost(int broker) {
 void Model::ClusterWasLost(bool is_flushed) {
   const MetadataImage& image = world_.image();
   for (auto& [id, partition] : partitions_) {
-    const Topic* topic = image.FindTopic(id.topic);
+    const Topic* topic = image.FindTopicIncludingDeleted(id.topic);
     if (!is_flushed || topic == nullptr || !RulesOf(image, *topic).uploads) partition.AllowLoss();
   }
   dead_letters_.clear();
 }
 
 void Model::QuorumWasLost() {
-  for (const auto& [topic_id, topic] : world_.image().topics()) {
+  for (const auto& [topic_id, topic] : world_.image().topics_including_deleted()) {
     for (const PartitionId& id : PartitionsOf(*topic)) {
       const Partition& partition = *world_.image().FindPartition(id);
       if (partition.isr.size() < partition.replicas.size()) incomplete_at_recovery_.insert(id);

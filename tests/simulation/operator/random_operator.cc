@@ -61,7 +61,7 @@ void RandomOperator::Insist(const std::string& method, const std::string& text) 
 }
 
 void RandomOperator::ResetTopicSettings(const std::string& name) {
-  const Topic* topic = world_.image().FindTopic(std::string_view(name));
+  const Topic* topic = world_.image().FindTopic(name);
   if (topic == nullptr) return;
   std::string text = "resource: CONFIG_RESOURCE_TOPIC allow_deletion: true name: '" + name + "' ";
   for (const auto& [key, value] : topic_settings_) text += MapEntry("set", key, value);
@@ -80,7 +80,7 @@ void RandomOperator::ChoosePartition() {
     return;
   }
   const PartitionId id = world_.Choose(all);
-  topic_ = world_.image().FindTopic(id.topic)->name;
+  topic_ = world_.image().FindTopicIncludingDeleted(id.topic)->name;
   partition_ = id.index.value();
 }
 
@@ -116,7 +116,7 @@ std::string RandomOperator::ValueOf(const std::string& word) {
   if (word == "$group_settings")
     return DrawChanges(GroupSettings(), image.ConfigsOfGroup(kShareGroup));
   if (word == "$topic_settings") {
-    const Topic* topic = image.FindTopic(std::string_view(topic_));
+    const Topic* topic = image.FindTopic(topic_);
     return DrawChanges(TopicSettings(), topic == nullptr ? ConfigMap() : topic->own_configs);
   }
   if (word == "$source") {

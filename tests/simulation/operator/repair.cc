@@ -32,17 +32,18 @@ void ResetSettings(const MetadataImage image, RandomOperator& admin) {
 absl::Status UndeleteAndElect(const MetadataImage image, Model& model, RandomOperator& admin) {
   absl::Status status;
   for (const auto& [unix_ms, id] : image.deleted_topics()) {
-    status.Update(admin.Send(
-        admin_methods::kUndeleteTopic.name,
-        absl::StrCat("allow_loss: true topic_id: ", BytesText(id.ToBytes()), " name: '",
-                     image.FindTopic(id)->deletion->name, "' new_name: 'old-", unix_ms, "'")));
+    status.Update(
+        admin.Send(admin_methods::kUndeleteTopic.name,
+                   absl::StrCat("allow_loss: true topic_id: ", BytesText(id.ToBytes()), " name: '",
+                                image.FindTopicIncludingDeleted(id)->deletion->name,
+                                "' new_name: 'old-", unix_ms, "'")));
   }
   for (const PartitionId& id : image.PartitionsLedBy(kNoBroker)) {
     if (!model.MayNeedUncleanElection(id)) continue;
-    status.Update(admin.Send(
-        admin_methods::kElectLeaders.name,
-        absl::StrCat("type: ELECTION_TYPE_UNCLEAN topic: '", image.FindTopic(id.topic)->name,
-                     "' partitions: ", id.index.value())));
+    status.Update(admin.Send(admin_methods::kElectLeaders.name,
+                             absl::StrCat("type: ELECTION_TYPE_UNCLEAN topic: '",
+                                          image.FindTopicIncludingDeleted(id.topic)->name,
+                                          "' partitions: ", id.index.value())));
   }
   return status;
 }

@@ -115,7 +115,7 @@ void World::Await(const std::string& failure, const std::function<std::string()>
 
 std::string World::WhyNotWhole() {
   if (std::string why = plane().WhyNotWhole(); !why.empty()) return why;
-  for (const auto& [id, topic] : image_.topics()) {
+  for (const auto& [id, topic] : image_.topics_including_deleted()) {
     for (size_t i = 0; i < topic->partitions.size(); ++i) {
       const Partition& partition = topic->partitions[i];
       const std::string name = absl::StrCat(topic->name, "-", i);

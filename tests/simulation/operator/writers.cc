@@ -49,7 +49,7 @@ absl::Status Writers::Write(const PartitionId& id, int64_t count) {
     producer_ = std::make_unique<client::Producer>(options, host.transport(), host.executor(),
                                                    Random(world_.random().Next()));
   }
-  const std::string topic = world_.image().FindTopic(id.topic)->name;
+  const std::string topic = world_.image().FindTopicIncludingDeleted(id.topic)->name;
   absl::Status status;
   int64_t open = count;
   Offset last(-1);

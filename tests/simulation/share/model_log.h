@@ -5,7 +5,7 @@
 #include <set>
 #include <vector>
 
-#include "broker/share/acquisition.h"
+#include "broker/share/record_acquisition.h"
 #include "broker/share/types.h"
 #include "common/base/random/random.h"
 #include "common/base/types/ids.h"

@@ -7,8 +7,8 @@
 #include <string>
 
 #include "broker/share/acknowledgement.h"
-#include "broker/share/acquisition.h"
 #include "broker/share/progress.h"
+#include "broker/share/record_acquisition.h"
 #include "broker/share/share_config.h"
 #include "broker/share/types.h"
 #include "common/base/types/ids.h"

@@ -3,9 +3,9 @@
 #include <utility>
 
 #include "broker/share/acknowledgement.h"
-#include "broker/share/acquisition.h"
 #include "broker/share/progress_rules.h"
-#include "broker/share/update_queue.h"
+#include "broker/share/progress_update_queue.h"
+#include "broker/share/record_acquisition.h"
 
 namespace conclave::share {
 namespace {
@@ -45,7 +45,7 @@ std::string ShareWorld::Run() {
   for (int i = 0; i < kMaxStepsWithoutFaults && progress_.start_offset() < log_.offsets().end; ++i)
     Step();
   members_.clear();
-  for (const MonotonicTime end = now_ + UpdateQueue::kTimeout; now_ <= end;) Step();
+  for (const MonotonicTime end = now_ + ProgressUpdateQueue::kTimeout; now_ <= end;) Step();
   for (QueueHistory& history : histories_) {
     history.CheckEnd();
     if (!history.violation().empty()) return history.violation();

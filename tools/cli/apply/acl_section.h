@@ -10,7 +10,7 @@
 
 namespace conclave::tools {
 
-// Returns true if the ACL decides whether its user may change ACLs.
+// Returns true if the ACL allows or denies the permission to change ACLs.
 bool ConcernsAdministrator(const v1::Acl& acl);
 
 // All ACLs of the cluster. A plan adds ACLs before it removes any, so that a client whose ACL is
@@ -21,13 +21,13 @@ class AclSection : public Section {
   absl::Status Read(const FileTable& file) override;
   absl::Status Load(AdminSession& session) override;
   absl::StatusOr<std::string> Export() const override;
-  // Adds the new denials for roles, which must exist before a user gets such a role.
+  // Adds the new DENY ACLs for roles. They must exist before the plan gives these roles to users.
   void AddPrerequisites(const ApplyOptions& options, AdminSession* session,
                         Plan& plan) const override;
   absl::Status AddToPlan(const ApplyOptions& options, AdminSession* session,
                          Plan& plan) const override;
 
-  // Stores the state that Load() has received.
+  // Sets the cluster's current ACLs, which Load() has fetched.
   void SetCurrent(std::vector<v1::Acl> acls) { current_ = std::move(acls); }
 
  private:

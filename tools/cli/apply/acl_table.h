@@ -16,8 +16,8 @@ namespace conclave::tools {
 // Returns the ACLs that a table describes.
 absl::StatusOr<std::vector<v1::Acl>> AclsFromTable(const FileTable& table);
 
-// Returns sorted tables for the ACLs, each after an empty line. ACLs that differ only in their
-// operation share a table.
+// Returns the ACLs as sorted TOML tables, each preceded by an empty line. ACLs that differ only in
+// their operation share a table.
 std::string AclsToToml(const std::vector<v1::Acl>& acls);
 
 }  // namespace conclave::tools

@@ -32,7 +32,7 @@ struct ApplyArguments {
 // Reads a file or a pipe. The path "-" stands for stdin.
 absl::StatusOr<std::string> ReadInput(const std::string& path) {
   const auto error = [&path](const char* why) {
-    return MakeError(v1::INVALID_REQUEST, absl::StrCat("cannot read ", path, ": ", why));
+    return MakeError(v1::INVALID_REQUEST, "cannot read ", path, ": ", why);
   };
   const std::unique_ptr<FILE, int (*)(FILE*)> opened(
       path == "-" ? nullptr : std::fopen(path.c_str(), "re"), &std::fclose);

@@ -4,7 +4,6 @@
 #include <string>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "tools/cli/apply/commands.h"
 #include "tools/cli/apply/sections.h"
@@ -25,9 +24,8 @@ int ExportCluster(const Globals& globals, AdminSession& session,
     const absl::Status loaded = section->Load(session);
     if (loaded.ok()) continue;
     return Report(MakeError(
-        ErrorCodeOf(loaded),
-        absl::StrCat("cannot export the section '", section->key(), "': ", loaded.message(),
-                     absl::IsPermissionDenied(loaded) ? "\n--only selects other sections." : "")));
+        ErrorCodeOf(loaded), "cannot export the section '", section->key(), "': ", loaded.message(),
+        absl::IsPermissionDenied(loaded) ? "\n--only selects other sections." : ""));
   }
   const auto text = ExportSections(sections);
   if (!text.ok()) return Report(text.status());

@@ -27,8 +27,8 @@ struct FileTable::Node {
 namespace {
 
 absl::Status ErrorAt(const toml::source_region& place, std::string_view what) {
-  return MakeError(v1::INVALID_CONFIG, absl::StrCat(place.path ? *place.path : "", ":",
-                                                    place.begin.line, ": ", std::string(what)));
+  return MakeError(v1::INVALID_CONFIG, place.path ? *place.path : "", ":", place.begin.line, ": ",
+                   std::string(what));
 }
 
 absl::StatusOr<std::string> ScalarOf(const toml::node& node, const std::string& key) {

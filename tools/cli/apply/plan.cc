@@ -76,9 +76,8 @@ std::vector<absl::Status> Plan::Errors() const {
   std::vector<absl::Status> errors;
   for (const PlannedChange& change : changes_) {
     if (change.error.ok()) continue;
-    errors.push_back(MakeError(ErrorCodeOf(change.error),
-                               absl::StrCat("cannot ", TextOf(change.action).verb, " ", change.kind,
-                                            " ", change.name, ": ", change.error.message())));
+    errors.push_back(MakeError(ErrorCodeOf(change.error), "cannot ", TextOf(change.action).verb,
+                               " ", change.kind, " ", change.name, ": ", change.error.message()));
   }
   return errors;
 }
@@ -110,11 +109,9 @@ Json Plan::ToJson() const {
 }
 
 absl::Status NeedsAllowDeletion(const std::string& effect) {
-  return WithCause(
-      MakeError(v1::POLICY_VIOLATION,
-                absl::StrCat("the file ", effect,
-                             ". If you want this, repeat the command with --allow-deletion")),
-      v1::Error::DELETION_NOT_ALLOWED);
+  return WithCause(MakeError(v1::POLICY_VIOLATION, "the file ", effect,
+                             ". If you want this, repeat the command with --allow-deletion"),
+                   v1::Error::DELETION_NOT_ALLOWED);
 }
 
 }  // namespace conclave::tools

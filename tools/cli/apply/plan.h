@@ -35,17 +35,19 @@ class Plan {
   using Results = absl::StatusOr<std::vector<absl::Status>>;
   // Sends one request. With `validate_only`, it must change nothing.
   using Send = std::function<Results(bool validate_only)>;
-  // Is called with the number of changes for which a request has been answered.
+  // A progress callback. Its argument is the number of changes that the cluster has answered.
   using OnProgress = std::function<void(size_t)>;
 
-  // Adds the changes that one request makes.
+  // Adds one request to the plan. `changes` describes its effects, and `send` sends it.
   void AddRequest(std::vector<PlannedChange> changes, Send send);
-  // Adds a sentence that the operator should read. It does not count as a difference.
+  // Adds an informational note to the plan's output. A note does not count as a change.
   void AddNote(std::string note);
-  // Adds a topic that gets new partitions, for which the command waits at the end.
+  // Adds a topic that gets new partitions. Before it exits, the command waits until these
+  // partitions are ready.
   void AddGrowingTopic(std::string topic);
 
-  // The results of RiskOf() for the defaults that the plan changes.
+  // The ways in which the planned changes of topic defaults could lose data, such as "retention";
+  // see RiskOf().
   std::set<std::string>& risks_of_defaults() { return risks_of_defaults_; }
 
   // Lets the cluster check the requests, and stores all refusals in the changes. Stops early only
@@ -67,7 +69,7 @@ class Plan {
 
  private:
   struct Request {
-    // The range of the request in `changes_`.
+    // The request makes the changes at the indexes [begin, end) of `changes_`.
     size_t begin;
     size_t end;
     Send send;
@@ -83,8 +85,9 @@ class Plan {
   std::set<std::string> risks_of_defaults_;
 };
 
-// Returns the error for a change that needs --allow-deletion only in `apply`, because its file can
-// be outdated or lack a line. `effect` continues the sentence "the file".
+// Returns the error that asks for --allow-deletion. `apply` requires this flag for more changes
+// than other commands do, because its input file may be outdated or incomplete. The message begins
+// with "the file <effect>".
 absl::Status NeedsAllowDeletion(const std::string& effect);
 
 }  // namespace conclave::tools

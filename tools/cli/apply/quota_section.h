@@ -21,11 +21,12 @@ class QuotaSection : public Section {
   absl::Status AddToPlan(const ApplyOptions& options, AdminSession* session,
                          Plan& plan) const override;
 
-  // Stores the state that Load() has received.
+  // Sets the cluster's current quotas, which Load() has fetched.
   void SetCurrent(const std::vector<v1::Quota>& quotas);
 
  private:
-  // The keys are texts such as `for user "alice"`, which identify the entity.
+  // The quotas in the file (`wanted_`) and in the cluster (`current_`). The keys are texts such as
+  // `for user "alice"`, which identify the entity.
   std::map<std::string, v1::Quota> wanted_;
   std::map<std::string, v1::Quota> current_;
 };

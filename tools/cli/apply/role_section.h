@@ -21,7 +21,7 @@ class RoleSection : public Section {
   absl::Status AddToPlan(const ApplyOptions& options, AdminSession* session,
                          Plan& plan) const override;
 
-  // Stores the state that Load() has received.
+  // Sets the cluster's current role members and administrator ACLs, which Load() has fetched.
   void SetCurrent(const v1::DescribeUsersResponse& users, const v1::DescribeAclsResponse& acls);
 
  private:

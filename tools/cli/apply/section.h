@@ -22,7 +22,7 @@ struct ApplyOptions {
   int timeout_ms = 0;
 };
 
-// One kind of things in the file of 'conclave export' and 'conclave apply', such as the topics.
+// One resource type in the file of 'conclave export' and 'conclave apply', such as the topics.
 // Sections do not know each other. AllSections() in sections.h lists them.
 class Section {
  public:
@@ -31,15 +31,16 @@ class Section {
   // Returns the key of the section at the top level of the file.
   virtual std::string key() const = 0;
 
-  // Reads and checks the wanted state. `file` has the section's key.
+  // Reads and validates the desired state from `file`, which must contain key().
   virtual absl::Status Read(const FileTable& file) = 0;
   // Asks the cluster for the current state.
   virtual absl::Status Load(AdminSession& session) = 0;
 
-  // Returns the current state as TOML tables, each after an empty line. Returns an empty text if
-  // the state is an empty list. Call it after Load().
+  // Returns the current state as TOML tables, each preceded by an empty line. Returns an empty text
+  // if the state is an empty list. Call it after Load().
   virtual absl::StatusOr<std::string> Export() const = 0;
-  // Adds the requests that must precede those of all sections. The rules of AddToPlan() apply.
+  // Adds the requests that must run first, before the normal requests of all sections. Call it
+  // after Read() and Load(). The session must outlive the plan.
   virtual void AddPrerequisites(const ApplyOptions&, AdminSession*, Plan&) const {}
   // Adds the requests that turn the current state into the wanted one. Call it after Read() and
   // Load(). Only the requests use `session`, which must outlive the plan.

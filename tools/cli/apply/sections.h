@@ -18,9 +18,9 @@ Sections AllSections();
 // Returns the keys of AllSections().
 std::vector<std::string> SectionKeys();
 
-// Returns the sections that the file has, after each has read its part.
+// Parses the file, and returns a Section with the desired state for each resource type in it.
 absl::StatusOr<Sections> ReadSections(const FileTable& file);
-// Returns the file for sections that have loaded their state.
+// Returns the text of the exported TOML file. Call Load() on each section first.
 absl::StatusOr<std::string> ExportSections(const Sections& sections);
 
 }  // namespace conclave::tools

@@ -26,8 +26,8 @@ struct SettingDifference {
   std::vector<std::string> lines;
 };
 
-// Returns a name for the way in which a topic setting can lose records, such as "retention".
-// Settings with the same name act together. The result is empty for all other settings.
+// Returns the category of data-loss risk of a topic setting, such as "retention". Settings in one
+// category affect each other. Returns "" for a setting that cannot cause data loss.
 std::string RiskOf(const std::string& topic_key);
 
 // Returns one line of TOML for each setting. Durations and sizes have a unit.

@@ -135,11 +135,9 @@ void TopicPlanner::AlterSettings(const v1::TopicDescription& topic, const TopicS
   for (const std::string& key : difference.Keys()) {
     if (!plan_.risks_of_defaults().contains(RiskOf(key))) continue;
     change.error = MakeError(
-        v1::POLICY_VIOLATION,
-        absl::StrCat(
-            "the file changes the ", RiskOf(key),
-            " of this topic together with the default of the cluster, which could lose records in "
-            "between. Apply the two changes one after the other, the safer one first"));
+        v1::POLICY_VIOLATION, "the file changes the ", RiskOf(key),
+        " of this topic together with the default of the cluster, which could lose records in "
+        "between. Apply the two changes one after the other, the safer one first");
   }
   plan_.AddRequest({change}, SendOne(session_, &client::AdminClient::AlterConfigs, request));
 }
@@ -148,9 +146,9 @@ void TopicPlanner::AlterPartitions(const TopicSpec& current, int32_t partitions)
   PlannedChange change{PlannedChange::Action::kChange, "topic", current.name};
   change.details = {absl::StrCat("partitions: ", *current.partitions, " -> ", partitions)};
   if (partitions < *current.partitions) {
-    change.error = MakeError(v1::INVALID_PARTITIONS,
-                             absl::StrCat("a topic cannot lose partitions; write partitions = ",
-                                          *current.partitions, " in the file"));
+    change.error = MakeError(
+        v1::INVALID_PARTITIONS,
+        "a topic cannot lose partitions; write partitions = ", *current.partitions, " in the file");
   }
   v1::CreatePartitionsRequest request;
   request.set_topic(current.name);

@@ -15,12 +15,13 @@ namespace conclave::tools {
 // Adds the requests that create, change and delete topics to a plan.
 class TopicPlanner {
  public:
-  // Only the requests use `session`, which must outlive the plan.
+  // `session` must outlive the plan, which uses it later to send the requests.
   TopicPlanner(const ApplyOptions& options, AdminSession* session, Plan& plan)
       : options_(options), session_(session), plan_(plan) {}
 
   void Create(const std::vector<TopicSpec>& topics);
-  // Adds nothing if the topic is as wanted. Fails if the description is incomplete.
+  // Plans the requests that change an existing topic to `wanted`. Adds no request if the topic
+  // already matches `wanted`. Fails if the description is incomplete.
   absl::Status Alter(const v1::TopicDescription& topic, const TopicSpec& wanted);
   // Deletes the topic by its id, so that a later topic with the same name is safe.
   void Delete(const v1::TopicDescription& topic);

@@ -21,11 +21,11 @@ class TopicSection : public Section {
   absl::Status AddToPlan(const ApplyOptions& options, AdminSession* session,
                          Plan& plan) const override;
 
-  // Stores the state that Load() has received.
+  // Sets the cluster's current topics, which Load() has fetched.
   void SetCurrent(v1::DescribeTopicsResponse response);
 
  private:
-  // Both maps have the names of the topics as keys.
+  // The topics in the file (`wanted_`) and in the cluster (`current_`), by name.
   std::map<std::string, TopicSpec> wanted_;
   std::map<std::string, v1::TopicDescription> current_;
 };

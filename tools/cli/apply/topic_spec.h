@@ -15,16 +15,17 @@ namespace conclave::tools {
 // A topic as one table `[[topic]]` describes it.
 struct TopicSpec {
   static absl::StatusOr<TopicSpec> FromTable(const FileTable& table);
-  // Fails if the description lacks the partitions or the settings. The result lacks the settings
-  // for which IsThrottleSetting() returns true.
+  // Builds the spec of an existing topic, without its replication throttle settings. Fails if the
+  // description lacks the partitions or the settings.
   static absl::StatusOr<TopicSpec> FromDescription(const v1::TopicDescription& topic);
 
-  // Returns the table after an empty line.
+  // Returns an empty line followed by the topic's TOML table.
   std::string ToToml() const;
 
   std::string name;
-  // If a file lacks one of these numbers, a new topic gets the default, and an existing topic keeps
-  // its number. A topic of the cluster lacks `replicas` if its partitions have different numbers.
+  // If the file omits `partitions` or `replicas`, a new topic gets the default, and an existing
+  // topic keeps its value. FromDescription() leaves `replicas` unset if the partitions have
+  // different replication factors.
   std::optional<int32_t> partitions;
   std::optional<int32_t> replicas;
   // The topic's own settings, without defaults.

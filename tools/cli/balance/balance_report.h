@@ -18,7 +18,8 @@ class BalanceReport {
   std::string PlanText() const;
 
  private:
-  // Each of these returns whole lines, or an empty text if there is nothing to show.
+  // Each of these functions returns one section of the report as whole lines, or an empty text if
+  // there is nothing to show.
   std::string PauseLines() const;
   std::string SummaryLines() const;
   std::string GoalTable() const;
@@ -29,7 +30,8 @@ class BalanceReport {
   std::string PlannedTable() const;
   std::string BlockedLines() const;
 
-  // These count all moves, although the status lists at most 1,000.
+  // These functions count all running and all planned replica moves. The counts may exceed the
+  // 1,000 moves that the response lists.
   int RunningCount() const;
   int PlannedCount() const;
   // Returns how many entries of a list are shown.

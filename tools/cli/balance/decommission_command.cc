@@ -104,10 +104,9 @@ int WaitForDecommission(const Globals& globals, AdminSession& session,
                                      arguments.CommandLine(), " --cancel'."));
   }
   return Report(MakeError(
-      v1::INVALID_REQUEST,
-      absl::StrCat("somebody has cancelled the decommission of ", arguments.Subject(),
-                   arguments.directory.empty() ? "" : ", or has started the broker without it",
-                   "; run this command again to start a new one")));
+      v1::INVALID_REQUEST, "somebody has cancelled the decommission of ", arguments.Subject(),
+      arguments.directory.empty() ? "" : ", or has started the broker without it",
+      "; run this command again to start a new one"));
 }
 
 absl::StatusOr<v1::DecommissionBrokerResponse> SendRequest(AdminSession& session,

@@ -7,18 +7,20 @@
 #include "conclave/v1/admin.pb.h"
 #include "conclave/v1/balance.pb.h"
 
-// In all these functions, `directory` is empty for a whole broker.
+// In these functions, `directory` is the data directory to decommission. It is empty if the whole
+// broker is decommissioned.
 
 namespace conclave::tools {
 
 // Returns the command line that starts or watches a decommission.
 std::string DecommissionCommand(int32_t broker, const std::string& directory);
 
-// Returns a warning if the broker is the last one that stays in its rack; otherwise an empty text.
+// Returns a warning if the decommission would leave the broker's rack without brokers; otherwise an
+// empty text.
 std::string LastOfRackWarning(const v1::DescribeClusterResponse& cluster, int32_t broker);
 
-// Explains why a cancellation has changed nothing, if it named the whole broker instead of a
-// directory, or a directory instead of the whole broker. Otherwise returns an empty text.
+// Explains why cancelling a decommission had no effect: the operator named the whole broker instead
+// of a directory, or the reverse. Returns "" in all other cases.
 std::string WhyNotCancelled(const v1::GetBalanceResponse& status, int32_t broker,
                             const std::string& directory);
 

@@ -16,22 +16,25 @@ class DecommissionWatch {
     kRunning,
     kBrokerRemoved,
     kDirectoryEmpty,
-    // The goal is gone although the broker is still there.
+    // The controller no longer lists the decommission, and the broker is still in the cluster.
     kCancelled,
   };
 
-  // `directory` is empty for a whole broker. The controller must have stored the goal already.
+  // Watches the decommission of `directory`, or of the whole broker if `directory` is empty. The
+  // controller must have stored the decommission already.
   DecommissionWatch(int32_t broker, std::string directory);
 
   State Update(const v1::GetBalanceResponse& status);
 
   // The following methods describe the last update that returned kRunning.
 
-  // Returns a line without a line break, such as "40 %, 3 of 5 replicas and 1.0 GiB left".
+  // Returns the progress as one line without a line break, such as "40 %, 3 of 5 replicas and 1.0
+  // GiB left".
   const std::string& progress() const { return progress_; }
   // Returns a bar such as "[######..........]".
   std::string Bar() const;
-  // Returns whole lines about the obstacles that the update before did not have; often empty.
+  // Returns lines about the problems that have begun to block the decommission since the previous
+  // Update(); often empty.
   const std::string& new_obstacles() const { return new_obstacles_; }
 
  private:
@@ -42,7 +45,7 @@ class DecommissionWatch {
   std::string directory_;
   int percent_ = 0;
   std::string progress_;
-  // The causes of the obstacles in the last update.
+  // The reasons why moves were blocked at the last Update().
   std::set<std::string> causes_;
   std::string new_obstacles_;
 };

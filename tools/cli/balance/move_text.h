@@ -9,7 +9,7 @@
 
 namespace conclave::tools {
 
-// Returns the word for a reason in tables and in JSON, such as "full_disk".
+// Returns the name of a replica move's reason, for tables and JSON, such as "full_disk".
 std::string ReasonName(v1::MoveReason reason);
 
 // Returns a number with a noun, such as "1 move" or "2 moves".

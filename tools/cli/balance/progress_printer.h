@@ -20,9 +20,9 @@ class ProgressPrinter {
   ProgressPrinter(const ProgressPrinter&) = delete;
   ProgressPrinter& operator=(const ProgressPrinter&) = delete;
 
-  // Only a terminal gets the `bar` before the `text`.
+  // Prints `text` as the progress line. On a terminal, the progress bar `bar` precedes the text.
   void Show(const std::string& bar, const std::string& text, MonotonicTime now);
-  // Prints whole lines that stay on a terminal.
+  // Prints permanent lines, which the next progress line does not overwrite.
   void PrintLines(const std::string& lines);
 
  private:

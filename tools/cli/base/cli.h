@@ -39,7 +39,7 @@ using Run = std::function<int()>;
 
 // A command of the program, or a group of commands such as 'topic'; see command_line.h. Functions
 // such as AddTopicCommands() add commands to it. Their arguments `globals` and `run` must outlive
-// it.
+// the Command.
 class Command;
 
 // --- Output

@@ -13,12 +13,12 @@ enum class Suggestion { kNothing, kWords, kTopics, kGroups, kFiles };
 struct OptionDescription {
   // All names with their hyphens, such as "-h" and "--help". Empty for an argument.
   std::vector<std::string> names;
-  // False for a flag.
+  // True if the option takes a value; false for a flag.
   bool takes_value = false;
-  // For an argument: true if it takes all words that follow.
+  // True for a positional argument that takes all remaining words of the command line.
   bool repeats = false;
   Suggestion suggestion = Suggestion::kNothing;
-  // The allowed values of kWords.
+  // The values that shell completion offers if `suggestion` is kWords.
   std::vector<std::string> words = {};
 };
 

@@ -54,13 +54,14 @@ class Option {
   Option* Transform(std::function<std::string(std::string& text)> transform);
   // Refuses a command line that has both options.
   Option* Excludes(const Option* other);
-  // Refuses a command line that has this option without the other one.
+  // Refuses a command line that has this option without `other`.
   Option* Needs(const Option* other);
   // Shows the variable's current value as the default in the help.
   Option* ShowDefault();
   // Sets the name of the value in the help, such as TIME. By default it is the value's type.
   Option* ValueName(const std::string& name);
-  // Sets what a shell suggests as the value. Options with a OneOf() check need no call.
+  // Sets what shell completion offers as the option's value. A OneOf() check sets this
+  // automatically.
   Option* Suggest(Suggestion suggestion);
   // For lists: splits a value at this character into several values.
   Option* SplitAt(char delimiter);
@@ -70,9 +71,10 @@ class Option {
   // The number of values that the command line has for this option. Valid after parsing.
   size_t count() const;
 
-  // Returns true if this wrapper belongs to the option of the library.
+  // Returns true if this object wraps the given CLI11 option.
   bool Wraps(const CLI::Option* option) const { return option_ == option; }
-  // What a shell suggests, and the words of Suggestion::kWords.
+  // The kind of values that shell completion offers, and the fixed list of values for
+  // Suggestion::kWords.
   Suggestion suggestion() const { return suggestion_; }
   const std::vector<std::string>& words() const { return words_; }
 

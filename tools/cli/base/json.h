@@ -29,12 +29,12 @@ class Json {
   Json(const char* value) : Json(std::string_view(value)) {}
   template <std::integral T>
   Json(T value) : text_(ToText(value)) {}
-  // An object. Every name may appear once.
+  // Creates a JSON object. The member names must be unique.
   Json(std::initializer_list<JsonMember> members);
 
   static Json Array() { return FromText("[]"); }
   static Json Object() { return FromText("{}"); }
-  // `text` must be valid JSON.
+  // Wraps already serialized JSON, which must be valid.
   static Json FromText(std::string text);
 
   // Appends a value to an array.
@@ -42,7 +42,7 @@ class Json {
   // Adds a member to an object.
   void Set(std::string_view name, const Json& value);
 
-  // The value without spaces.
+  // Returns the value as compact JSON text.
   const std::string& text() const { return text_; }
   // The value with line breaks and an indentation of two spaces.
   std::string ToPrettyText() const;

@@ -22,18 +22,19 @@ ValueCheck Utf8Text();
 // Accepts the name of a consumer group: valid UTF-8, and not empty.
 ValueCheck GroupName();
 
-// Refuses an empty text, which usually comes from a variable that is not set.
+// Refuses an empty text, which usually comes from a shell variable that is not set.
 ValueCheck NotEmpty();
 
-// Accepts "key=value", and each key only once. The check remembers the keys, so each option needs
-// its own.
+// Accepts "key=value", and each key only once. The check remembers the keys, so each option needs a
+// separate check.
 ValueCheck KeyValue();
 
 // Accepts "name=value". The value may be empty, and names may be repeated.
 ValueCheck NameAndValue();
 
 // Returns a function for Option::Transform() that accepts the times of TimeParser, and stores them
-// in milliseconds since 1970. Ages count back from the time at which the command line is parsed.
+// in milliseconds since 1970. Relative times such as "1h" count back from the time at which the
+// command line is parsed.
 std::function<std::string(std::string& text)> TimeToMilliseconds();
 
 // Return functions for Option::Transform() that convert a number with a unit, such as 2m or 1GiB,

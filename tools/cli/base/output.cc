@@ -5,7 +5,6 @@
 #include <iostream>
 #include <streambuf>
 
-#include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "common/base/bytes/printable.h"
 #include "common/base/error/error.h"
@@ -69,9 +68,8 @@ int FinishOutput(int exit_code) {
   const int error = Stdout().error();
   // A command that failed has already reported an error, so the write error is not reported, too.
   if (error == 0 || error == EPIPE || exit_code != kDone) return exit_code;
-  return Report(MakeError(v1::UNKNOWN_SERVER_ERROR,
-                          absl::StrCat("cannot write to stdout: ", std::strerror(error),
-                                       "; the command itself was successful")));
+  return Report(MakeError(v1::UNKNOWN_SERVER_ERROR, "cannot write to stdout: ",
+                          std::strerror(error), "; the command itself was successful"));
 }
 
 void PrintTable(const std::vector<std::string>& headings,

@@ -6,7 +6,6 @@
 #include <cstring>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 
 namespace conclave::tools {
@@ -57,9 +56,8 @@ absl::StatusOr<pid_t> SpawnShell(const std::string& command, const ShellOptions&
   posix_spawn_file_actions_destroy(&actions);
   posix_spawnattr_destroy(&attributes);
   if (error == 0) return pid;
-  return MakeError(
-      v1::UNKNOWN_SERVER_ERROR,
-      absl::StrCat("your command could not be started with /bin/sh: ", std::strerror(error)));
+  return MakeError(v1::UNKNOWN_SERVER_ERROR,
+                   "your command could not be started with /bin/sh: ", std::strerror(error));
 }
 
 }  // namespace conclave::tools

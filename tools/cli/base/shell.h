@@ -14,7 +14,7 @@ namespace conclave::tools {
 struct ShellOptions {
   // The shell gets these variables in addition to the environment of this process.
   std::map<std::string, std::string> variables = {};
-  // The file descriptors that become its stdin and its stdout.
+  // The file descriptors that become the shell's stdin and stdout.
   int input = STDIN_FILENO;
   int output = STDOUT_FILENO;
   bool only_checks_syntax = false;

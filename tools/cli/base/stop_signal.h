@@ -38,9 +38,9 @@ int ExitCodeForSignal(int signal);
 // container. Without this, the kernel ignores these signals for process 1. Call it first in main().
 void EndOnSignalsAsFirstProcess();
 
-// Call it last in main(). If `exit_code` is a result of ExitCodeForSignal(), ends the process by
-// that signal, so that a shell script that started it is interrupted and systemd sees a clean stop.
-// Otherwise returns `exit_code`.
+// Ends the process by a signal if `exit_code` came from ExitCodeForSignal(); otherwise returns
+// `exit_code`. Ending by the signal interrupts a calling shell script, and systemd sees a clean
+// stop. Call it last in main().
 int EndBySignalIfInterrupted(int exit_code);
 
 }  // namespace conclave::tools

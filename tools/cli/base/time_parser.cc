@@ -66,24 +66,20 @@ absl::StatusOr<int64_t> TimeParser::Parse(std::string_view text) const {
   if (const auto number = ParseNumber(text)) {
     if (*number == 0 || (*number >= kLeastPlausibleMillis && *number <= latest)) return *number;
     return MakeError(
-        v1::INVALID_REQUEST,
-        absl::StrCat(
-            *number,
-            " is not a plausible time: a number means milliseconds since 1970, so this is ",
-            IsoTimeText(*number),
-            ". Append 000 to seconds, or use an age such as 1h, or a time such as "
-            "2026-12-20T10:00:00Z"));
+        v1::INVALID_REQUEST, *number,
+        " is not a plausible time: a number means milliseconds since 1970, so this is ",
+        IsoTimeText(*number),
+        ". Append 000 to seconds, or use an age such as 1h, or a time such as "
+        "2026-12-20T10:00:00Z");
   }
   if (const auto time = ParseIsoTime(text)) {
     if (*time <= latest) return std::max<int64_t>(0, *time);
-    return MakeError(
-        v1::INVALID_REQUEST,
-        absl::StrCat(IsoTimeText(*time), " is in the future; check the date and the time zone"));
+    return MakeError(v1::INVALID_REQUEST, IsoTimeText(*time),
+                     " is in the future; check the date and the time zone");
   }
-  return MakeError(v1::INVALID_REQUEST,
-                   absl::StrCat("\"", ToValidUtf8(text),
-                                "\" is not a time; use an age such as 90m, 1h or 7d, 2026-12-20, "
-                                "2026-12-20T10:00:00Z, or milliseconds since 1970"));
+  return MakeError(v1::INVALID_REQUEST, "\"", ToValidUtf8(text),
+                   "\" is not a time; use an age such as 90m, 1h or 7d, 2026-12-20, "
+                   "2026-12-20T10:00:00Z, or milliseconds since 1970");
 }
 
 std::string IsoTimeText(int64_t unix_millis) {

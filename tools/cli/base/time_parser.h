@@ -21,7 +21,7 @@ namespace conclave::tools {
 // A space may replace the T.
 class TimeParser {
  public:
-  // Ages count back from `now`.
+  // Relative times such as "1h" count back from `now`.
   explicit TimeParser(WallTime now) : now_(now) {}
 
   // Returns milliseconds since 1970, and 0 for earlier times. Returns INVALID_REQUEST if the text

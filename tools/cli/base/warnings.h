@@ -8,7 +8,8 @@ namespace conclave::tools {
 // threads are started. Failed checks (LOG(FATAL)) keep glog's form, which a bug report needs.
 void PrintWarningsAsMessages(const char* program);
 
-// Replaces that by the log of a server, which never blocks. Call it before threads are started.
+// Switches from PrintWarningsAsMessages() to the non-blocking logging that servers use. Call it
+// before threads are started.
 void PrintWarningsAsServerLog();
 
 }  // namespace conclave::tools

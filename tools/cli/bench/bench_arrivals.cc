@@ -78,10 +78,8 @@ void Arrivals::Take(client::Consumer::PollResult result) {
   if (arrived_ == seen_.size()) {
     End(absl::OkStatus());
   } else if (all_sent_ && now - progressed_ > session_.timeout()) {
-    End(MakeError(
-        v1::REQUEST_TIMED_OUT,
-        absl::StrCat("no record arrived for ", session_.timeout().seconds(), " s; ", arrived_,
-                     " of ", seen_.size(), " acknowledged records had arrived")));
+    End(MakeError(v1::REQUEST_TIMED_OUT, "no record arrived for ", session_.timeout().seconds(),
+                  " s; ", arrived_, " of ", seen_.size(), " acknowledged records had arrived"));
   } else {
     Poll();
   }

@@ -39,8 +39,8 @@ class DueTimes {
 // program than the producer.
 class Arrivals {
  public:
-  // Uses the cluster, the login and the timeout of the session `beside`. The first `warm_up`
-  // records are not measured.
+  // Opens its own session, with the same cluster, credentials and timeout as `beside`. The first
+  // `warm_up` records are not measured.
   Arrivals(const DataSession& beside, BenchRecords records, const DueTimes& due, uint64_t warm_up);
 
   void Start(const std::string& topic, const PartitionOffsets& from);
@@ -52,7 +52,8 @@ class Arrivals {
   const Histogram& latency() const { return latency_; }
 
  private:
-  // These methods run on the session's executor, which also owns the members that they change.
+  // These methods run on the session's executor. Only that executor may access the members that
+  // they change.
   void Poll();
   void Take(client::Consumer::PollResult result);
   void End(absl::Status status);
@@ -67,7 +68,8 @@ class Arrivals {
   bool ended_ = false;
   std::promise<absl::Status> end_;
   Histogram latency_;
-  // Must be destroyed first, because its callbacks use the other members.
+  // The consumer's session. It must be destroyed first, because its callbacks use the other
+  // members.
   DataSession session_;
 };
 

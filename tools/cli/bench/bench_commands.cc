@@ -85,10 +85,10 @@ class Sending {
     measured_.took = session_.clock().Now() - begun;
     session_.CloseProducer(Duration::Seconds(10));
     if (failed_ > 0) {
-      return MakeError(ErrorCodeOf(first_error_),
-                       absl::StrCat(failed_.load(), " of ", sent, " records failed, so the run of ",
-                                    count_, " records was stopped. The first error: ",
-                                    std::string(first_error_.message())));
+      return MakeError(
+          ErrorCodeOf(first_error_), failed_.load(), " of ", sent,
+          " records failed, so the run of ", count_,
+          " records was stopped. The first error: ", std::string(first_error_.message()));
     }
     // Computes the hash outside of the measured time.
     for (uint64_t i = 0; i < count_; ++i) {

@@ -183,10 +183,9 @@ int BenchFailover(const Globals& globals, const FailoverArguments& given) {
       }
     }
     if (partitions.empty()) {
-      return Report(
-          MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION,
-                    absl::StrCat("topic ", given.topic, " has no partition ", *given.partition,
-                                 "; its partitions are 0 to ", from->size() - 1)));
+      return Report(MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION, "topic ", given.topic,
+                              " has no partition ", *given.partition, "; its partitions are 0 to ",
+                              from->size() - 1));
     }
     client::ProducerOptions options;
     options.acks = *AcksFromText(given.acks);
@@ -198,10 +197,9 @@ int BenchFailover(const Globals& globals, const FailoverArguments& given) {
     const absl::Status taken = run.Run();
     if (!taken.ok()) return Report(taken);
     if (run.measured().records == 0 && !run.first_error().ok()) {
-      return Report(MakeError(
-          ErrorCodeOf(run.first_error()),
-          absl::StrCat("none of ", run.sent(), " records was acknowledged. The first error: ",
-                       std::string(run.first_error().message()))));
+      return Report(MakeError(ErrorCodeOf(run.first_error()), "none of ", run.sent(),
+                              " records was acknowledged. The first error: ",
+                              std::string(run.first_error().message())));
     }
     BenchArguments sent = given;
     sent.records = run.sent();

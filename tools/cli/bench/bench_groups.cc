@@ -7,7 +7,6 @@
 #include <thread>
 
 #include "absl/base/thread_annotations.h"
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/executor/cond_var.h"
@@ -116,12 +115,11 @@ class GroupsRun {
     const MonotonicTime begun = clock_.Now();
     RETURN_IF_ERROR(change());
     if (!ownership_.WaitUntilShared(members, timeout_)) {
-      return MakeError(
-          v1::REQUEST_TIMED_OUT,
-          absl::StrCat("the partitions of topic ", arguments_.topic, " are not shared by the ",
-                       members, " members of group ", arguments_.group, " after ",
-                       timeout_.seconds(), " s; 'conclave group describe ", arguments_.group,
-                       "' shows who owns them, and whether the group has other members"));
+      return MakeError(v1::REQUEST_TIMED_OUT, "the partitions of topic ", arguments_.topic,
+                       " are not shared by the ", members, " members of group ", arguments_.group,
+                       " after ", timeout_.seconds(), " s; 'conclave group describe ",
+                       arguments_.group,
+                       "' shows who owns them, and whether the group has other members");
     }
     times.Add(static_cast<uint64_t>((clock_.Now() - begun).nanoseconds()));
     return absl::OkStatus();
@@ -181,11 +179,9 @@ class GroupsRun {
           [&](auto done) { member.consumer->Poll(1, clock_.Now() + timeout_, std::move(done)); });
       if (!polled.ok()) return polled.status();
       if (polled->empty()) {
-        return MakeError(
-            v1::INVALID_REQUEST,
-            absl::StrCat("topic ", arguments_.topic, " has too few records for ",
-                         arguments_.commits,
-                         " commits per member; add records with 'conclave bench produce'"));
+        return MakeError(v1::INVALID_REQUEST, "topic ", arguments_.topic,
+                         " has too few records for ", arguments_.commits,
+                         " commits per member; add records with 'conclave bench produce'");
       }
       const MonotonicTime asked = clock_.Now();
       const auto committed = member.session.Await<absl::Status>(
@@ -215,11 +211,9 @@ int BenchGroups(const Globals& globals, const GroupsArguments& arguments) {
     if (!partitions.ok()) return Report(partitions.status());
     if (arguments.members > partitions->size()) {
       return Report(MakeError(
-          v1::INVALID_REQUEST,
-          absl::StrCat(
-              arguments.members, " members are too many: topic ", arguments.topic, " has ",
-              partitions->size(),
-              " partitions, and each member must get one. Use fewer --members or another topic")));
+          v1::INVALID_REQUEST, arguments.members, " members are too many: topic ", arguments.topic,
+          " has ", partitions->size(),
+          " partitions, and each member must get one. Use fewer --members or another topic"));
     }
     GroupsRun run(session, arguments, partitions->size());
     const absl::Status status = run.Run();

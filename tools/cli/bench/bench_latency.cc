@@ -127,10 +127,9 @@ class LatencyRun {
       measured_.bytes += arguments_.record_size;
       measured_.hash.Add(records_.Make(number));
     } else if (!failed_.exchange(true)) {
-      error_ =
-          MakeError(ErrorCodeOf(delivery.status),
-                    absl::StrCat("record ", number, " failed, so the measurement was stopped: ",
-                                 std::string(delivery.status.message())));
+      error_ = MakeError(
+          ErrorCodeOf(delivery.status), "record ", number,
+          " failed, so the measurement was stopped: ", std::string(delivery.status.message()));
     }
     if (arguments_.rate > 0) return;
     --under_way_;
@@ -209,10 +208,9 @@ int BenchLatency(const Globals& globals, const LatencyArguments& given) {
         partitions.push_back(partition);
     }
     if (partitions.empty()) {
-      return Report(
-          MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION,
-                    absl::StrCat("topic ", given.topic, " has no partition ", *given.partition,
-                                 "; its partitions are 0 to ", from->size() - 1)));
+      return Report(MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION, "topic ", given.topic,
+                              " has no partition ", *given.partition, "; its partitions are 0 to ",
+                              from->size() - 1));
     }
     client::ProducerOptions options;
     options.acks = *AcksFromText(given.acks);

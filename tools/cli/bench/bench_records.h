@@ -23,14 +23,14 @@ class BenchRecords {
   // a core's cache. Codecs with a larger window, such as zstd, find repetitions in it and compress
   // these records better than real ones.
   std::string Make(uint64_t number) const;
-  // Like Make(), but writes the result into `value` and reuses its memory.
+  // Writes the value of record `number` into `value`, and reuses the memory of that string.
   void MakeIn(std::string& value, uint64_t number) const;
 
   // Returns the number of the record that has this value, or nullopt if any bit differs from what
   // Make() returns.
   std::optional<uint64_t> Check(std::string_view value) const;
-  // Returns the number of a value without checking its content; nullopt if the seed or the size
-  // differ.
+  // Returns the record number that is stored in `value`, without checking the remaining bytes;
+  // nullopt if the seed or the size differ.
   std::optional<uint64_t> NumberOf(std::string_view value) const;
 
  private:

@@ -57,12 +57,10 @@ class Reader {
       idle = polled.empty();
       if (idle) {
         if (now - progressed < session_.timeout()) continue;
-        return MakeError(
-            v1::REQUEST_TIMED_OUT,
-            absl::StrCat("reading topic ", arguments_.topic, ": no records arrived for ",
-                         session_.timeout().seconds(), " s, after ", measured_.records,
-                         " records; 'conclave topic describe ", arguments_.topic,
-                         "' shows the state of its partitions"));
+        return MakeError(v1::REQUEST_TIMED_OUT, "reading topic ", arguments_.topic,
+                         ": no records arrived for ", session_.timeout().seconds(), " s, after ",
+                         measured_.records, " records; 'conclave topic describe ", arguments_.topic,
+                         "' shows the state of its partitions");
       }
       progressed = now;
       measured_.latency.Add(static_cast<uint64_t>((now - asked).nanoseconds()));
@@ -170,9 +168,8 @@ std::string BenchArguments::KeyOf(uint64_t number) const {
 
 absl::Status CheckCount(uint64_t records) {
   if (records <= kBenchRecordsMost) return absl::OkStatus();
-  return MakeError(v1::INVALID_REQUEST,
-                   absl::StrCat(records, " records are too many: the maximum is ",
-                                kBenchRecordsMost, "; send fewer or larger records"));
+  return MakeError(v1::INVALID_REQUEST, records, " records are too many: the maximum is ",
+                   kBenchRecordsMost, "; send fewer or larger records");
 }
 
 uint64_t BenchArguments::count() const {

@@ -50,12 +50,11 @@ absl::Status CheckFlushed(AdminSession& session) {
   ASSIGN_OR_RETURN(const auto status,
                    session.Call(&client::AdminClient::GetBucket, v1::GetBucketRequest()));
   if (status.has_bucket() && status.unflushed() == 0) return absl::OkStatus();
-  return MakeError(v1::NOT_READY,
-                   absl::StrCat(status.unflushed(),
-                                " uploads of partitions or of the metadata have not finished",
-                                status.findings().empty()
-                                    ? ". Records wait until all transactions before them have ended"
-                                    : ". " + status.findings(0).cause()));
+  return MakeError(v1::NOT_READY, status.unflushed(),
+                   " uploads of partitions or of the metadata have not finished",
+                   status.findings().empty()
+                       ? ". Records wait until all transactions before them have ended"
+                       : ". " + status.findings(0).cause());
 }
 
 int FlushBucket(const Globals& globals) {

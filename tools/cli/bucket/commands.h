@@ -17,16 +17,17 @@ void AddBucketCommands(Command& app, const Globals& globals, Run& run);
 struct RestoreOptions {
   std::string url;
   bool is_rehearsal = false;
-  // True if the operator need not confirm that the bucket is taken from its owner.
+  // Skips the confirmation prompt before the restore takes over the bucket from the cluster that
+  // owns it.
   bool yes = false;
 };
 
-// Returns true if the operator agrees that the bucket is taken from its owner, or need not be
-// asked.
+// Asks whether the restore may take over the bucket from the cluster that owns it. Returns true if
+// the operator agrees, or if no confirmation is needed.
 bool ConfirmRestore(const RestoreOptions& options);
 
-// These functions print their results to `out`, unless the output is JSON. They return the exit
-// code.
+// These functions set the cluster's bucket, or restore the cluster from a bucket. They print their
+// results to `out`, unless the output is JSON. They return the exit code.
 int SetBucket(const Globals& globals, const ClusterAccess& access, const std::string& url,
               std::ostream& out);
 int RestoreFromBucket(const Globals& globals, const ClusterAccess& access,

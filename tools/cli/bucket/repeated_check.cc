@@ -5,7 +5,6 @@
 #include <string>
 #include <thread>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/bytes/printable.h"
 #include "common/base/clock/system_clock.h"
 #include "common/base/error/error.h"
@@ -24,8 +23,7 @@ absl::Status RepeatUntilOk(Duration timeout, const std::function<absl::Status()>
         code == v1::GROUP_AUTHORIZATION_FAILED || code == v1::CLUSTER_AUTHORIZATION_FAILED)
       return result;
     if (clock.Now() >= deadline)
-      return MakeError(v1::REQUEST_TIMED_OUT,
-                       absl::StrCat("the time limit has passed: ", result.message()));
+      return MakeError(v1::REQUEST_TIMED_OUT, "the time limit has passed: ", result.message());
     if (clock.Now() >= next_line) {
       std::cerr << "conclave: waiting: " << Printable(std::string(result.message())) << std::endl;
       next_line = clock.Now() + kProgressInterval;

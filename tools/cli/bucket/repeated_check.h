@@ -9,7 +9,7 @@
 namespace conclave::tools {
 
 // Calls `check` five times a second until it returns OK. Its errors describe what the command waits
-// for, and are printed as progress. Returns REQUEST_TIMED_OUT with the last one after `timeout`.
+// for, and are printed as progress. Returns REQUEST_TIMED_OUT with the last error after `timeout`.
 absl::Status RepeatUntilOk(Duration timeout, const std::function<absl::Status()>& check);
 
 }  // namespace conclave::tools

@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "absl/status/status.h"
-#include "absl/strings/str_cat.h"
 #include "client/admin/admin_client.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
@@ -38,7 +37,7 @@ absl::Status CheckLoaded(AdminSession& session) {
                    session.Call(&client::AdminClient::GetBucket, v1::GetBucketRequest()));
   for (const v1::HealthFinding& finding : status.findings()) {
     if (!finding.is_warning())
-      return MakeError(v1::NOT_READY, absl::StrCat(finding.what(), " ", finding.cause()));
+      return MakeError(v1::NOT_READY, finding.what(), " ", finding.cause());
   }
   ASSIGN_OR_RETURN(const auto topics,
                    session.Call(&client::AdminClient::DescribeTopics, v1::DescribeTopicsRequest()));
@@ -56,7 +55,7 @@ absl::Status CheckLoaded(AdminSession& session) {
   for (const auto& topic : topics.topics()) {
     for (int32_t i = 0; i < topic.partitions_size(); ++i) {
       if (!led.contains({topic.topic_id(), i}))
-        return MakeError(v1::NOT_READY, absl::StrCat(topic.name(), "-", i, " is not served yet"));
+        return MakeError(v1::NOT_READY, topic.name(), "-", i, " is not served yet");
     }
   }
   return absl::OkStatus();
@@ -136,10 +135,8 @@ int RestoreFromBucket(const Globals& globals, const ClusterAccess& access,
                                 : "The cluster has been restored from this bucket already.\n")
         << std::flush;
   if (finished.ok()) return kDone;
-  return Report(
-      MakeError(ErrorCodeOf(finished),
-                absl::StrCat(finished.message(),
-                             ". The restore is not finished. Repeat this command to wait for it")));
+  return Report(MakeError(ErrorCodeOf(finished), finished.message(),
+                          ". The restore is not finished. Repeat this command to wait for it"));
 }
 
 }  // namespace conclave::tools

@@ -39,9 +39,8 @@ absl::Status CheckNewFile(const std::string& path) {
   const std::string parent = std::filesystem::path(path).parent_path();
   const bool exists = access(path.c_str(), F_OK) == 0;
   if (!exists && access(parent.empty() ? "." : parent.c_str(), W_OK) == 0) return absl::OkStatus();
-  return MakeError(v1::INVALID_REQUEST, absl::StrCat("cannot create ", path, ": ",
-                                                     std::strerror(exists ? EEXIST : errno),
-                                                     "; choose another path with --file"));
+  return MakeError(v1::INVALID_REQUEST, "cannot create ", path, ": ",
+                   std::strerror(exists ? EEXIST : errno), "; choose another path with --file");
 }
 
 // Returns the access through the nodes that have answered, so that one that hangs cannot use up the

@@ -22,20 +22,23 @@ struct BundleContents {
   std::map<std::string, absl::Status> missing;
 };
 
-// Runs the parts of a bundle at the same time, so that a node that hangs delays no other part.
+// Collects the parts of a diagnostic bundle in parallel, so that a node that hangs delays no other
+// part.
 class Collector {
  public:
-  // Adds files to `files`, which stay in the bundle even if it then returns an error. Runs on its
-  // own thread, and must end within a time limit.
+  // A function that adds files to `files`. The files stay in the bundle even if the function
+  // returns an error. Runs on its own thread, and must end within a time limit.
   using Part = std::function<absl::Status(BundleFiles& files)>;
 
-  // `name` appears in the list of missing parts. It is usually the path of the part's file.
+  // Adds a part to collect. If the part fails, the bundle lists `name` as missing. `name` is
+  // usually the path of the part's file.
   void Add(std::string name, Part part);
 
   // Runs all parts, and waits for them. Call it once.
   BundleContents Run();
 
-  // These two methods may be called from another thread during Run().
+  // The number of all parts and of finished parts. Both functions may be called from another thread
+  // during Run().
   size_t total() const { return parts_.size(); }
   size_t finished() const { return finished_; }
 

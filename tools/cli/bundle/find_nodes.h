@@ -11,8 +11,8 @@
 namespace conclave::tools {
 
 // Returns every broker and controller that the bootstrap addresses lead to, also those that are
-// down. It needs no quorum, because it asks each node that it learns of for the nodes that this one
-// knows. It asks in at most three rounds, each of which takes at most `timeout`.
+// down. It needs no quorum, because it asks every discovered node directly for its list of nodes.
+// It asks in at most three rounds, each of which takes at most `timeout`.
 std::vector<KnownNode> FindNodes(const std::vector<std::string>& bootstrap,
                                  const ClientSecurity& security, Duration timeout);
 

@@ -14,14 +14,16 @@
 
 namespace conclave::tools {
 
-// Calls exactly the node at an address, without a retry. Thread-safe.
+// Sends RPCs directly to a given address, without retries or redirection to other nodes.
+// Thread-safe.
 class NodeCaller {
  public:
   // `timeout` is the time limit of each call.
   NodeCaller(const ClientSecurity& security, Duration timeout);
   ~NodeCaller();
 
-  // Starts a call. `node` is a NodeLabel(); another node at the address then refuses the call.
+  // Starts a call. `node` is the NodeLabel() of the expected receiver; any other node refuses the
+  // call. If `node` is empty, it is not checked.
   template <class Request, class Response>
   std::future<absl::StatusOr<Response>> Start(const std::string& address,
                                               const Method<Request, Response>& method,

@@ -11,16 +11,18 @@
 
 namespace conclave::tools {
 
-// A broker or a controller, as far as it is known.
+// A discovered broker or controller. Its role and its id may be unknown.
 struct KnownNode {
-  // Returns a name for a directory, such as "broker-1". Without an id, it contains the address.
+  // Returns the name of the node's directory in the bundle, such as "broker-1". If the id is
+  // unknown, the name contains the address.
   std::string Name() const;
-  // Returns the node's NodeLabel(); empty if its id is unknown.
+  // Returns the label that identifies the node as the receiver of an RPC (see NodeLabel()); empty
+  // if its id is unknown.
   std::string Label() const;
 
   std::string address;
-  // Both are unknown for a bootstrap address that does not answer. Only the id is unknown for a
-  // controller that nothing but the settings of a broker names.
+  // `role` and `id` are unknown for a bootstrap address that does not answer. Only the id is
+  // unknown for a controller that appears only in a broker's settings.
   std::optional<NodeRole> role = {};
   std::optional<int32_t> id = {};
   // True if the node has answered a request, even with a refusal.
@@ -31,7 +33,7 @@ struct KnownNode {
 class NodeDirectory {
  public:
   // Adds a node, or completes the entry that has the same address. If two sources disagree about
-  // the role or the id, the first one counts, unless the node itself has reported another value.
+  // the role or the id, the first source wins, unless the node itself has reported another value.
   void Add(const KnownNode& node);
 
   // Returns the addresses that were added since the last call.

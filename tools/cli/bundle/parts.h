@@ -11,11 +11,12 @@ namespace conclave::tools {
 class AdminSession;
 class NodeCaller;
 
-// Adds the parts in cluster/, which the active controller answers. `session` must outlive the run.
+// Adds the tasks that collect the bundle's files in cluster/ from the active controller. `session`
+// must live until Collector::Run() returns.
 void AddClusterParts(AdminSession& session, Collector& collector);
 
-// Adds the parts in nodes/NAME/, which only this node answers. They need no quorum. `caller` must
-// outlive the run.
+// Adds the tasks that collect the bundle's files in nodes/NAME/ directly from `node`. They need no
+// quorum. `caller` must live until Collector::Run() returns.
 void AddNodeParts(const KnownNode& node, NodeCaller& caller, Collector& collector);
 
 }  // namespace conclave::tools

@@ -7,7 +7,6 @@
 #include <cerrno>
 #include <cstring>
 
-#include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
 #include "common/base/error/error.h"
 
@@ -62,8 +61,8 @@ int CompressAndClose(int fd, const std::string& bytes) {
 absl::Status TarArchive::Add(const std::string& path, std::string_view contents) {
   if (path.size() > kMaxNameBytes || directory_.size() > kMaxPrefixBytes ||
       contents.size() > kMaxEntryBytes) {
-    return MakeError(v1::INVALID_REQUEST,
-                     absl::StrCat("the name or the size of ", path, " is too large for tar"));
+    return MakeError(v1::INVALID_REQUEST, "the name or the size of ", path,
+                     " is too large for tar");
   }
   entries_ += EntryHeader(directory_, path, contents.size(), time_);
   entries_ += contents;
@@ -78,10 +77,9 @@ absl::Status TarArchive::WriteCompressed(const std::string& path) const {
   const int error = fd < 0 ? errno : CompressAndClose(fd, Bytes());
   if (error == 0) return absl::OkStatus();
   const bool remains = fd >= 0 && unlink(path.c_str()) != 0;
-  return MakeError(v1::STORAGE_ERROR,
-                   absl::StrCat("cannot write ", path, ": ", std::strerror(error),
-                                remains ? "; delete the incomplete file, and" : ";",
-                                " choose another path with --file"));
+  return MakeError(v1::STORAGE_ERROR, "cannot write ", path, ": ", std::strerror(error),
+                   remains ? "; delete the incomplete file, and" : ";",
+                   " choose another path with --file");
 }
 
 }  // namespace conclave::tools

@@ -52,10 +52,8 @@ absl::StatusOr<Authority> NewAuthority(const CertArguments& arguments) {
                                            : ClusterId::Parse(arguments.cluster_id);
   if (id && !id->IsNone()) return Authority::Create(arguments.directory, *id, arguments.lifetime());
   return MakeError(
-      v1::INVALID_REQUEST,
-      absl::StrCat(
-          "\"", arguments.cluster_id,
-          "\" is not a cluster id; 'conclave storage info' shows the id of a node's cluster"));
+      v1::INVALID_REQUEST, "\"", arguments.cluster_id,
+      "\" is not a cluster id; 'conclave storage info' shows the id of a node's cluster");
 }
 
 absl::StatusOr<std::string> CreateAuthority(const CertArguments& arguments) {
@@ -113,9 +111,8 @@ absl::StatusOr<std::string> RenewAll(const CertArguments& arguments) {
     const absl::Status renewed = authority.Renew(directory, arguments.hosts, arguments.lifetime());
     if (renewed.ok()) continue;
     if (&directory == &arguments.directories.front()) return renewed;
-    return MakeError(ErrorCodeOf(renewed),
-                     absl::StrCat(renewed.message(), ". Only the directories before ", directory,
-                                  " were renewed"));
+    return MakeError(ErrorCodeOf(renewed), renewed.message(), ". Only the directories before ",
+                     directory, " were renewed");
   }
   return "Copy tls.crt and tls.key to where they are used. Nodes notice them without a restart.";
 }

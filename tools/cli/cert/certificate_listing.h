@@ -8,7 +8,7 @@
 
 namespace conclave::tools {
 
-// Prints the certificates in PEM files and in the directories of authorities, nodes and clients.
+// Prints the certificates in PEM files and in the directories of CAs, nodes and clients.
 // Reports a directory that a node or a client could not load. Returns the exit code.
 int ShowCertificates(const Globals& globals, const std::vector<std::string>& paths);
 

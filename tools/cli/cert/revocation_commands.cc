@@ -6,7 +6,6 @@
 #include <string>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/bytes/utf8.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
@@ -36,11 +35,9 @@ absl::StatusOr<v1::RevokedCertificate> CertificateToRevoke(const RevokeArguments
   ASSIGN_OR_RETURN(const auto chain, Certificate::ReadAll(file));
   const Certificate& certificate = chain.front();
   if (certificate.is_authority() || certificate.names().node || certificate.names().server_of) {
-    return MakeError(
-        v1::POLICY_VIOLATION,
-        absl::StrCat(file,
+    return MakeError(v1::POLICY_VIOLATION, file,
                      " belongs to a node, a server or an authority, and clients would still trust "
-                     "it. If its key is stolen, replace the authority; see docs/security.md"));
+                     "it. If its key is stolen, replace the authority; see docs/security.md");
   }
   revoked.set_id(certificate.Id());
   revoked.set_subject(ToValidUtf8(certificate.subject().substr(0, 240)));

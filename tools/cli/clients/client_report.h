@@ -21,10 +21,11 @@ class ClientReport {
 
   // Returns a line with the sums of all clients.
   std::string Summary() const;
-  // The narrow table leaves out the idle time, and shortens long names more.
+  // Returns the table of clients. With `is_narrow`, it leaves out the idle time, and shortens long
+  // names more.
   std::string Table(bool is_narrow) const;
-  // Returns a line for each waste of the first `most_clients` wasteful clients, and one for the
-  // clients that are not shown.
+  // Returns a line of advice for each inefficient behaviour of a client, for at most `most_clients`
+  // clients. An extra line counts the clients that the table omits.
   std::string Notes(size_t most_clients) const;
   // Returns a line for each broker that has not answered.
   std::string Failures() const;

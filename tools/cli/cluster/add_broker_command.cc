@@ -4,7 +4,6 @@
 #include <string>
 
 #include "absl/strings/ascii.h"
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/fs/posix_file_system.h"
@@ -62,11 +61,11 @@ int AddBroker(const Globals& globals, const AddBrokerArguments& arguments) {
   if (!opened.ok()) return Report(opened.status());
   LocalCluster& cluster = opened->cluster;
   if (!QuorumRuns(cluster)) {
-    return Report(MakeError(
-        v1::INVALID_REQUEST,
-        absl::StrCat("a new broker needs a majority of the controllers, and too few are running; "
-                     "start them with 'conclave cluster start --dir ",
-                     arguments.dir, "'")));
+    return Report(
+        MakeError(v1::INVALID_REQUEST,
+                  "a new broker needs a majority of the controllers, and too few are running; "
+                  "start them with 'conclave cluster start --dir ",
+                  arguments.dir, "'"));
   }
   Random random(EntropySeed());
   absl::Status status = cluster.AddBroker(fs, arguments.rack, random);

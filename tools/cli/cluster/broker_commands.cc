@@ -194,9 +194,8 @@ int DescribeOneBroker(const Globals& globals, int32_t id, bool lists_replicas) {
     const auto broker = std::find_if(cluster->brokers().begin(), cluster->brokers().end(),
                                      [id](const auto& each) { return each.broker_id() == id; });
     if (broker == cluster->brokers().end()) {
-      return Report(MakeError(
-          v1::BROKER_ID_NOT_REGISTERED,
-          absl::StrCat("there is no broker ", id, "; 'conclave broker list' shows all brokers")));
+      return Report(MakeError(v1::BROKER_ID_NOT_REGISTERED, "there is no broker ", id,
+                              "; 'conclave broker list' shows all brokers"));
     }
     const OwnReport report = AskBroker(session, *broker);
     if (lists_replicas) return PrintReplicas(globals, session, id, report);

@@ -8,7 +8,8 @@
 
 namespace conclave::tools {
 
-// Adds the command group 'cluster' to the program. Returns it, so that other folders can add to it.
+// Adds the command group 'cluster' to the program. Returns the group, so that other modules can add
+// subcommands.
 Command& AddClusterCommands(Command& app, const Globals& globals, Run& run);
 // Adds the command group 'broker' to the program.
 void AddBrokerCommands(Command& app, const Globals& globals, Run& run);

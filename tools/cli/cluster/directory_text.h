@@ -12,8 +12,8 @@ namespace conclave::tools {
 // The headings of the table of a broker's data directories.
 std::vector<std::string> DirectoryHeadings();
 
-// Returns a directory as a row of that table. A value that the broker does not know is "-".
-// `decommission` is added to the state unless it is empty.
+// Returns a directory as a table row that matches DirectoryHeadings(). A value that the broker does
+// not know is "-". `decommission` is added to the state unless it is empty.
 std::vector<std::string> DirectoryRow(const v1::DirectoryDescription& directory,
                                       const std::string& decommission = "");
 

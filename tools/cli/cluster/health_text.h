@@ -21,8 +21,8 @@ std::string PartitionHealthText(v1::HealthProblem problem);
 // then says how many more there are.
 std::string PartitionsText(const v1::HealthFinding& finding);
 
-// Returns a finding as a paragraph that ends with a line break: what does not work, then the
-// partitions, the cause and the next step, each on its own line.
+// Returns a problem that the health check found as a paragraph that ends with a line break: what
+// does not work, then the partitions, the cause and the next step, each on its own line.
 std::string FindingText(const v1::HealthFinding& finding);
 
 // Returns a finding as JSON.

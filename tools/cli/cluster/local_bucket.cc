@@ -29,8 +29,7 @@ absl::Status AllowBucket(FileSystem& fs, LocalCluster& cluster, const std::strin
       const absl::Status allowed = parsed.CheckAllowed(
           absl::StrSplit(node.bucket_allowed, absl::ByAnyChar(", "), absl::SkipEmpty()));
       if (!allowed.ok())
-        return MakeError(v1::INVALID_CONFIG,
-                         absl::StrCat(node.config_file, ": ", allowed.message()));
+        return MakeError(v1::INVALID_CONFIG, node.config_file, ": ", allowed.message());
       continue;
     }
     ASSIGN_OR_RETURN(const std::string text, ReadWholeFile(fs, node.config_file, kMaxConfigBytes));

@@ -9,9 +9,9 @@
 
 namespace conclave::tools {
 
-// Writes the setting bucket.allowed for `url` into the files of a local cluster's brokers, unless
-// they allow that bucket already. Returns NOT_READY if a running broker must be restarted for that,
-// and INVALID_CONFIG if a file allows only other places.
+// Allows the brokers of a local cluster to use the bucket at `url`, by adding bucket.allowed to
+// their configuration files. Returns NOT_READY if a running broker needs a restart to read the
+// setting. Returns INVALID_CONFIG if an existing bucket.allowed excludes `url`.
 absl::Status AllowBucket(FileSystem& fs, LocalCluster& cluster, const std::string& url);
 
 }  // namespace conclave::tools

@@ -4,7 +4,6 @@
 
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/clock/system_clock.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
@@ -25,8 +24,8 @@ absl::StatusOr<std::unique_ptr<FileLock>> LockCluster(FileSystem& fs, const Glob
     if (lock.ok()) return lock;
     if (clock.Now() >= deadline) {
       return MakeError(v1::REQUEST_TIMED_OUT,
-                       absl::StrCat("another 'conclave cluster' command is still running for ", dir,
-                                    ": ", std::string(lock.status().message())));
+                       "another 'conclave cluster' command is still running for ", dir, ": ",
+                       std::string(lock.status().message()));
     }
     poll(nullptr, 0, kLockPollMs);
   }

@@ -50,11 +50,9 @@ absl::Status AskToStop(const std::vector<LocalNode*>& nodes) {
 absl::Status WaitUntilStopped(const Globals& globals, const std::vector<LocalNode*>& nodes) {
   for (const LocalNode* node : nodes) {
     if (WaitWhileUsingDisk(node->process, Duration::Seconds(globals.timeout_seconds))) continue;
-    return MakeError(
-        v1::REQUEST_TIMED_OUT,
-        absl::StrCat(node->name, " (pid ", node->process.pid,
+    return MakeError(v1::REQUEST_TIMED_OUT, node->name, " (pid ", node->process.pid,
                      ") has not stopped, and has not used the disk for ", globals.timeout_seconds,
-                     " s; 'conclave cluster kill ", node->name, "' stops it immediately"));
+                     " s; 'conclave cluster kill ", node->name, "' stops it immediately");
   }
   return absl::OkStatus();
 }

@@ -13,15 +13,16 @@ namespace conclave::tools {
 
 // The commands that start and stop the processes of a local cluster share these steps.
 
-// Adds the cluster to the registry. Warns on stderr if there are copies of the cluster, or if the
-// registry cannot be written.
+// Adds the cluster to the user's registry of local clusters. Warns on stderr if copies of the
+// cluster's directory exist, or if the registry cannot be written.
 void RegisterCluster(FileSystem& fs, const LocalCluster& cluster);
 
 // Starts the web console unless it is running. A failure is only a warning on stderr, because the
 // cluster works without the console.
 void StartConsoleOrWarn(FileSystem& fs, const Globals& globals, LocalCluster& cluster);
 
-// Asks nodes to stop. Paused ones continue, because they could not stop otherwise.
+// Asks nodes to stop. Also resumes nodes that SIGSTOP has paused, because a paused process cannot
+// shut down.
 absl::Status AskToStop(const std::vector<LocalNode*>& nodes);
 
 // Waits for nodes that were asked to stop. A node with many partitions may need minutes, so this
@@ -33,14 +34,15 @@ absl::Status WaitForEarlierStop(const Globals& globals, const std::vector<LocalN
 
 std::vector<LocalNode*> AllNodes(LocalCluster& cluster);
 
-// Reports an error of a start, and returns the exit code. After a start, NOT_READY means that a
-// node has ended, so the exit code is kRefused and not kUnreachable.
+// Prints an error from starting nodes, and returns the exit code. NOT_READY here means that a
+// node's process has exited, so it maps to kRefused instead of kUnreachable.
 int ReportStart(const absl::Status& status);
 
 std::string DecommissionedText(const std::string& name);
 
-// A broker that was removed while it was down learns that during its start, and ends. This function
-// reports such brokers, and invalidates all pointers to nodes.
+// Reports decommissioned brokers and removes them from the cluster's nodes. A broker that was
+// decommissioned while it was down finds out only at its next start, and exits. Invalidates all
+// pointers to nodes.
 void ReportAndLeaveOutDecommissioned(LocalCluster& cluster);
 
 }  // namespace conclave::tools

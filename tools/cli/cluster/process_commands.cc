@@ -55,8 +55,7 @@ absl::StatusOr<std::vector<LocalNode*>> Chosen(LocalCluster& cluster,
     if (node == nullptr) {
       std::string names;
       for (const LocalNode& known : cluster.nodes()) absl::StrAppend(&names, " ", known.name);
-      return MakeError(v1::INVALID_REQUEST,
-                       absl::StrCat("there is no node ", name, "; the nodes are", names));
+      return MakeError(v1::INVALID_REQUEST, "there is no node ", name, "; the nodes are", names);
     }
     if (std::find(nodes.begin(), nodes.end(), node) == nodes.end()) nodes.push_back(node);
   }
@@ -108,15 +107,13 @@ absl::Status SignalNodes(const Globals& globals, const std::vector<LocalNode*>& 
   if (signal == SIGKILL || signal == SIGTERM) {
     for (const LocalNode* node : nodes) {
       if (WaitUntilGone(node->process, Duration::Seconds(globals.timeout_seconds))) continue;
-      return MakeError(v1::REQUEST_TIMED_OUT,
-                       absl::StrCat(node->name, " (pid ", node->process.pid,
-                                    ") is still running after ", globals.timeout_seconds, " s"));
+      return MakeError(v1::REQUEST_TIMED_OUT, node->name, " (pid ", node->process.pid,
+                       ") is still running after ", globals.timeout_seconds, " s");
     }
   }
   if (is_all || missed.empty()) return absl::OkStatus();
-  return MakeError(v1::INVALID_REQUEST,
-                   absl::StrCat(missed, hit + 1 == nodes.size() ? " is" : " are", " not running",
-                                hit > 0 ? "; the signal was sent to the others" : ""));
+  return MakeError(v1::INVALID_REQUEST, missed, hit + 1 == nodes.size() ? " is" : " are",
+                   " not running", hit > 0 ? "; the signal was sent to the others" : "");
 }
 
 int Kill(const Globals& globals, const ProcessArguments& arguments) {
@@ -155,10 +152,9 @@ int Restart(const Globals& globals, const ProcessArguments& arguments) {
     if (StateOf(node->process) == ProcessState::kGone) {
       stopped.push_back(node);
     } else if (!arguments.all) {
-      return Report(MakeError(
-          v1::INVALID_REQUEST,
-          absl::StrCat(node->name, " is running (pid ", node->process.pid,
-                       "); 'conclave cluster kill ", node->name, " --signal TERM' stops it")));
+      return Report(MakeError(v1::INVALID_REQUEST, node->name, " is running (pid ",
+                              node->process.pid, "); 'conclave cluster kill ", node->name,
+                              " --signal TERM' stops it"));
     }
   }
   const auto login = LoginForNodes(globals, cluster);

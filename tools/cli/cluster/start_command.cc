@@ -151,9 +151,8 @@ int Start(const Globals& globals, const StartOptions& options) {
   auto cluster = LocalCluster::Load(fs, options.dir);
   const bool made = absl::IsNotFound(cluster.status());
   if (made && options.racks > options.brokers) {
-    Report(MakeError(
-        v1::INVALID_REQUEST,
-        absl::StrCat("--racks ", options.racks, " needs at least --brokers ", options.racks)));
+    Report(MakeError(v1::INVALID_REQUEST, "--racks ", options.racks, " needs at least --brokers ",
+                     options.racks));
     return kWrongUsage;
   }
   if (made) {

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <set>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 
@@ -17,14 +16,11 @@ absl::Status CheckNumbers(const LocalCluster& cluster, const StartOptions& optio
                                      [&](const LocalNode& node) { return node.role == role; });
     if (!given || there == wanted) return absl::OkStatus();
     return MakeError(
-        v1::INVALID_REQUEST,
-        absl::StrCat(
-            "the cluster in ", options.dir, " has ", option, " ", there,
-            ", which cannot be changed by a start; use another --dir to create a cluster with ",
-            wanted,
-            role == NodeRole::kBroker
-                ? ", or use 'conclave cluster add-broker' or 'conclave broker decommission'"
-                : ""));
+        v1::INVALID_REQUEST, "the cluster in ", options.dir, " has ", option, " ", there,
+        ", which cannot be changed by a start; use another --dir to create a cluster with ", wanted,
+        role == NodeRole::kBroker
+            ? ", or use 'conclave cluster add-broker' or 'conclave broker decommission'"
+            : "");
   };
   RETURN_IF_ERROR(check(NodeRole::kController, "--controllers", options.controllers_given,
                         options.controllers));
@@ -36,11 +32,9 @@ absl::Status CheckDataDirs(const LocalCluster& cluster, const StartOptions& opti
   if (!options.data_dirs_given) return absl::OkStatus();
   for (const LocalNode& node : cluster.nodes()) {
     if (node.role != NodeRole::kBroker || std::ssize(node.data_dirs) == options.data_dirs) continue;
-    return MakeError(
-        v1::INVALID_REQUEST,
-        absl::StrCat("--data-dirs cannot change the existing cluster in ", options.dir, ", where ",
-                     node.name, " has ", node.data_dirs.size(),
-                     "; use another --dir, or follow 'Add a disk' in docs/operations.md"));
+    return MakeError(v1::INVALID_REQUEST, "--data-dirs cannot change the existing cluster in ",
+                     options.dir, ", where ", node.name, " has ", node.data_dirs.size(),
+                     "; use another --dir, or follow 'Add a disk' in docs/operations.md");
   }
   return absl::OkStatus();
 }
@@ -52,10 +46,9 @@ absl::Status CheckRacks(const LocalCluster& cluster, const StartOptions& options
     if (!node.rack.empty()) racks.insert(node.rack);
   }
   if (options.racks == 0 || std::ssize(racks) == options.racks) return absl::OkStatus();
-  return MakeError(
-      v1::INVALID_REQUEST,
-      absl::StrCat("--racks cannot change the existing cluster in ", options.dir, ", which has ",
-                   racks.size(), "; use another --dir, or 'conclave cluster add-broker --rack'"));
+  return MakeError(v1::INVALID_REQUEST, "--racks cannot change the existing cluster in ",
+                   options.dir, ", which has ", racks.size(),
+                   "; use another --dir, or 'conclave cluster add-broker --rack'");
 }
 
 // Checks that --host matches an existing cluster.
@@ -63,12 +56,10 @@ absl::Status CheckHost(const LocalCluster& cluster, const StartOptions& options)
   if (!options.host_given) return absl::OkStatus();
   for (const LocalNode& node : cluster.nodes()) {
     if (!node.listener || node.listener->host == options.host) continue;
-    return MakeError(
-        v1::INVALID_REQUEST,
-        absl::StrCat(node.name, " of the cluster in ", options.dir, " listens on ",
-                     node.listener->host,
+    return MakeError(v1::INVALID_REQUEST, node.name, " of the cluster in ", options.dir,
+                     " listens on ", node.listener->host,
                      ", which --host cannot change; use another --dir to create a cluster on ",
-                     options.host));
+                     options.host);
   }
   return absl::OkStatus();
 }
@@ -77,10 +68,9 @@ absl::Status CheckHost(const LocalCluster& cluster, const StartOptions& options)
 absl::Status CheckProtection(const LocalCluster& cluster, const StartOptions& options) {
   const bool secure = cluster.security().Exists();
   if (secure ? !options.insecure : !options.secure) return absl::OkStatus();
-  return MakeError(
-      v1::INVALID_REQUEST,
-      absl::StrCat("the cluster in ", options.dir, " was created ", secure ? "with" : "without",
-                   " --secure, which this command cannot change; use another --dir"));
+  return MakeError(v1::INVALID_REQUEST, "the cluster in ", options.dir, " was created ",
+                   secure ? "with" : "without",
+                   " --secure, which this command cannot change; use another --dir");
 }
 
 }  // namespace

@@ -32,7 +32,7 @@ struct StartOptions {
   bool host_given = false;
 };
 
-// Returns INVALID_REQUEST if the options ask for another cluster than the existing one.
+// Returns INVALID_REQUEST if the options conflict with the configuration of the existing cluster.
 absl::Status CheckOptionsMatch(const LocalCluster& cluster, const StartOptions& options);
 
 }  // namespace conclave::tools

@@ -7,7 +7,6 @@
 #include <thread>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
@@ -64,9 +63,8 @@ absl::Status CheckListsAllStrayLogs(const absl::StatusOr<v1::DescribeBrokerRespo
   if (!answer.ok()) return answer.status();
   const std::string& version = answer->version().release().version();
   if (version == "0.1.0" || version == "0.2.0") {
-    return MakeError(v1::UNSUPPORTED_VERSION,
-                     absl::StrCat("version ", version,
-                                  " cannot list them; look into stray/ in its data directories"));
+    return MakeError(v1::UNSUPPORTED_VERSION, "version ", version,
+                     " cannot list them; look into stray/ in its data directories");
   }
   for (const v1::DirectoryDescription& directory : answer->directories()) {
     if (directory.state() == v1::DIRECTORY_STATE_OFFLINE)
@@ -98,9 +96,8 @@ int ListStrayLogs(const Globals& globals, AdminSession& session) {
   StrayListing listing;
   for (const auto& [id, answer] : *answers) {
     if (const absl::Status complete = CheckListsAllStrayLogs(answer); !complete.ok()) {
-      result = Report(
-          MakeError(ErrorCodeOf(complete), absl::StrCat("the list may lack stray logs of broker ",
-                                                        id.value(), ": ", complete.message())));
+      result = Report(MakeError(ErrorCodeOf(complete), "the list may lack stray logs of broker ",
+                                id.value(), ": ", complete.message()));
     }
     if (!answer.ok()) continue;
     for (const auto& directory : answer->directories()) listing.Add(id, directory);

@@ -13,8 +13,8 @@ enum class Shell { kBash, kZsh };
 inline constexpr char kListNamesCommand[] = "list-names";
 
 // Returns a script that completes the program's command line in a shell. It contains the commands,
-// the options and the fixed values in `program`. It asks the program itself for names of the
-// cluster.
+// the options and the fixed values in `program`. The script runs the program to get the names of
+// topics and groups.
 std::string CompletionScript(const CommandDescription& program, Shell shell);
 
 }  // namespace conclave::tools

@@ -49,9 +49,8 @@ absl::StatusOr<SettingReport> Describe(AdminSession& session, const ConfigArgume
   ASSIGN_OR_RETURN(const auto response, session.Call(&AdminClient::DescribeSettings, {}));
   SettingReport report(response);
   if (arguments.broker >= 0 && !report.KeepBroker(arguments.broker)) {
-    return MakeError(v1::BROKER_ID_NOT_REGISTERED,
-                     absl::StrCat("broker ", arguments.broker,
-                                  " is not registered; 'conclave broker list' shows the ids"));
+    return MakeError(v1::BROKER_ID_NOT_REGISTERED, "broker ", arguments.broker,
+                     " is not registered; 'conclave broker list' shows the ids");
   }
   if (!response.silent_nodes().empty()) {
     std::cerr << "conclave: the settings in the files of these nodes are missing, because they "
@@ -83,8 +82,8 @@ int Get(AdminSession& session, const Globals& globals, const ConfigArguments& ar
     if (std::ranges::count(report->settings(), key, &v1::SettingDescription::key) > 0) continue;
     const SettingDefinition* definition = schema.Find(key);
     if (definition == nullptr) return Report(schema.UnknownKey(key));
-    return Report(MakeError(v1::INVALID_CONFIG,
-                            absl::StrCat(key, " has no value here. ", definition->documentation)));
+    return Report(
+        MakeError(v1::INVALID_CONFIG, key, " has no value here. ", definition->documentation));
   }
   Print(globals, *report);
   if (!globals.json()) std::cout << report->Explanations() << std::flush;

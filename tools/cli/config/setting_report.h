@@ -17,10 +17,10 @@ class SettingReport {
   explicit SettingReport(const v1::DescribeSettingsResponse& response);
   explicit SettingReport(const v1::DescribeGroupConfigsResponse& response);
 
-  // Each of these three functions keeps a part of the report, and removes the rest.
+  // Removes all settings except `keys` from the report.
   void KeepKeys(const std::vector<std::string>& keys);
-  // Keeps the defaults for topics, and the values of this broker. Returns false if no value names
-  // that broker.
+  // Filters the report to the topic defaults and the values of broker `id`. Returns false if the
+  // report has no value for that broker.
   bool KeepBroker(int32_t id);
   // Keeps the values that are not the built-in default.
   void KeepChanged();
@@ -39,7 +39,7 @@ class SettingReport {
 
   std::vector<v1::SettingDescription> settings_;
   std::vector<std::string> silent_nodes_;
-  // The settings that have lost some of their values to a filter.
+  // The keys of the settings from which a Keep function has removed some values.
   std::set<std::string> filtered_;
 };
 

@@ -22,13 +22,13 @@ struct ConsumeArguments {
   // The partitions to read; empty for all.
   std::vector<int32_t> partitions;
 
-  // Where to start in each partition. At most one of these is set. Without them the command starts
-  // at the end.
+  // Where to start in each partition. At most one of `from_beginning`, `offset`, `since_ms` and
+  // `tail` is set. Without them the command starts at the end.
   bool from_beginning = false;
   std::optional<int64_t> offset;
-  // In milliseconds since 1970.
+  // The timestamp at which reading starts, in milliseconds since 1970.
   std::optional<int64_t> since_ms;
-  // The number of records before the end.
+  // Reading starts this many records before the end of each partition.
   std::optional<int64_t> tail;
 
   // True if the command ends when it has read all records that existed at its start.
@@ -38,21 +38,21 @@ struct ConsumeArguments {
   std::optional<int64_t> until_ms;
   // The number of records to print.
   std::optional<int64_t> count;
-  // Also reads the records of open and aborted transactions.
+  // If true, the command also reads the records of open and aborted transactions.
   bool uncommitted = false;
   // The rack whose replicas the command prefers; empty if it reads from the leaders.
   std::string rack;
 
   RecordFilter filter;
-  // Nullptr without a schema registry.
+  // Decodes records that have a schema id; nullptr without a schema registry.
   std::shared_ptr<schemas::RecordDecoder> decoder;
-  // Nullopt for JSON.
+  // The template for each printed record; nullopt for JSON output.
   std::optional<RecordTemplate> text;
 
   // The consumer group; empty to read without one. The members below are used only with a group.
   std::string group;
   int32_t session_timeout_ms = 10'000;
-  // Nullopt if the member waits for the reader of its output without limit.
+  // How long the group member may be blocked on writing its output; nullopt for no limit.
   std::optional<int32_t> max_poll_interval_ms;
   std::string instance_id;
   std::string assignor;

@@ -13,8 +13,8 @@
 #include "tools/cli/consume/consume_group.h"
 #include "tools/cli/consume/consume_partitions.h"
 #include "tools/cli/consume/rack_check.h"
-#include "tools/cli/queue/consume_jobs.h"
 #include "tools/cli/schemas/registry_options.h"
+#include "tools/cli/share/consume_jobs.h"
 
 namespace conclave::tools {
 namespace {

@@ -259,13 +259,11 @@ class MemberCommand {
   absl::Status CheckJoinedInTime() {
     if (session_.clock().Now() < last_record_at_ + timeout_) return absl::OkStatus();
     if (session_.Run([&] { return consumer_.member_epoch() > 0; })) return absl::OkStatus();
-    return MakeError(
-        v1::REQUEST_TIMED_OUT,
-        absl::StrCat("cannot join group \"", arguments_.group, "\" within ", timeout_.seconds(),
-                     " s (--timeout)",
+    return MakeError(v1::REQUEST_TIMED_OUT, "cannot join group \"", arguments_.group, "\" within ",
+                     timeout_.seconds(), " s (--timeout)",
                      not_joined_because_.ok()
                          ? ""
-                         : absl::StrCat(": ", std::string(not_joined_because_.message()))));
+                         : absl::StrCat(": ", std::string(not_joined_because_.message())));
   }
 
   // Subscribes to topics that were created since the last look and match the pattern.

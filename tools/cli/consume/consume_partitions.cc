@@ -10,7 +10,6 @@
 #include <utility>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "client/base/denial.h"
 #include "client/consumer/unreadable_records.h"
 #include "common/base/error/error.h"
@@ -37,13 +36,11 @@ constexpr Duration kLookTimeout = Duration::Seconds(1);
 absl::Status CheckOffset(Offset offset, const client::TopicPartition& partition,
                          const EndMarks::Mark& mark) {
   if (offset >= mark.log_start && offset <= mark.high_watermark) return absl::OkStatus();
-  return MakeError(
-      v1::OFFSET_OUT_OF_RANGE,
-      absl::StrCat("offset ", offset.value(), " is not in ", ToString(partition),
-                   ", whose log holds ", mark.log_start.value(), " to ",
+  return MakeError(v1::OFFSET_OUT_OF_RANGE, "offset ", offset.value(), " is not in ",
+                   ToString(partition), ", whose log holds ", mark.log_start.value(), " to ",
                    mark.high_watermark.value(),
                    " (exclusive); use --offset with one of those, --from-beginning, or "
-                   "--partition to choose partitions"));
+                   "--partition to choose partitions");
 }
 
 using Partitions = std::vector<client::TopicPartition>;

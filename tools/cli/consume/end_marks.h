@@ -39,8 +39,8 @@ class EndMarks {
   // A function that starts one lookup. The lookup must have its own time limit.
   using ListOffsets = std::function<void(client::OffsetQuery, client::OffsetLookup::Done)>;
 
-  // Calls `done` after the last answer. `until_ms` is in milliseconds since 1970; nullopt for no
-  // limit.
+  // Starts to look up the start and end offsets of `partitions`. Calls `done` after the last
+  // answer. `until_ms` is in milliseconds since 1970; nullopt for no limit.
   void LookUp(const std::vector<client::TopicPartition>& partitions,
               std::optional<int64_t> until_ms, const ListOffsets& list_offsets,
               absl::AnyInvocable<void()> done);

@@ -11,8 +11,8 @@ namespace conclave::tools {
 // Returns a warning if `rack` is not one of `racks`; otherwise an empty text.
 std::string UnknownRackWarning(const std::string& rack, const std::set<std::string>& racks);
 
-// Prints that warning on stderr if no active broker is in `rack`. Prints nothing if no broker
-// answers within two seconds.
+// Prints UnknownRackWarning() on stderr if no active broker is in `rack`. Prints nothing if no
+// broker answers within two seconds.
 void WarnIfRackIsUnknown(const Globals& globals, const std::string& rack);
 
 }  // namespace conclave::tools

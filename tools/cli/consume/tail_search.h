@@ -15,7 +15,8 @@ class TailSearch {
   // Searches for the last `records` records between `log_start` and `end`.
   TailSearch(int64_t records, Offset log_start, Offset end);
 
-  // If this is true, from() is the result.
+  // Returns true if the search has finished. from() is then the offset at which the last records
+  // begin.
   bool is_done() const { return is_done_; }
   // The caller reads the offsets [from(), to()) and passes each record to Add().
   Offset from() const { return from_; }
@@ -30,11 +31,11 @@ class TailSearch {
   void SelectRange(int64_t length);
 
   const Offset log_start_;
-  // The number of records that are needed before to().
+  // The number of records that the search must still find below the offset to().
   int64_t missing_;
   Offset from_;
   Offset to_;
-  // The last records of the range, at most `missing_`.
+  // The offsets of the last records found in the current range, at most `missing_`.
   std::deque<Offset> found_;
   bool is_done_ = false;
 };

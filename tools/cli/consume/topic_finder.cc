@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 
@@ -27,9 +26,8 @@ absl::StatusOr<std::vector<std::string>> FindTopics(const ClusterAccess& access,
   if (!pattern) return named;
   auto found = TopicFinder(access, timeout, *pattern).Find();
   if (found.ok() && found->empty()) {
-    return MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION,
-                     absl::StrCat("no topic matches \"", pattern->text(),
-                                  "\"; 'conclave topic list' shows all topics"));
+    return MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION, "no topic matches \"", pattern->text(),
+                     "\"; 'conclave topic list' shows all topics");
   }
   return found;
 }

@@ -43,8 +43,8 @@ std::map<client::TopicPartition, std::string> FindCauses(const Globals& globals,
 }  // namespace
 
 absl::Status NothingCame(Duration timeout) {
-  return MakeError(v1::REQUEST_TIMED_OUT,
-                   absl::StrCat("no record came for ", timeout.seconds(), " s (--timeout)"));
+  return MakeError(v1::REQUEST_TIMED_OUT, "no record came for ", timeout.seconds(),
+                   " s (--timeout)");
 }
 
 void ReportUnread(const Globals& globals, const UnreadPartitions& partitions,

@@ -29,28 +29,24 @@ void UnreadableSummary::Add(const client::UnreadableRecords& records, const absl
 
 absl::Status UnreadableSummary::ToStatus() const {
   if (count_ == 0) return absl::OkStatus();
-  return MakeError(
-      ErrorCodeOf(first_error_),
-      absl::StrCat(count_, count_ == 1 ? " record" : " records", " could not be read and ",
-                   count_ == 1 ? "is" : "are",
+  return MakeError(ErrorCodeOf(first_error_), count_, count_ == 1 ? " record" : " records",
+                   " could not be read and ", count_ == 1 ? "is" : "are",
                    " missing from the output: ", absl::StrJoin(ranges_, ", "),
                    more_ranges_ > 0 ? absl::StrCat(" and ", more_ranges_, " more ranges") : "",
-                   ". The first error was: ", std::string(first_error_.message())));
+                   ". The first error was: ", std::string(first_error_.message()));
 }
 
 absl::Status ExplainUnreadable(const absl::Status& error, const std::string& group) {
   const auto records = client::UnreadableRecordsOf(error);
   if (!records) return error;
-  return MakeError(
-      ErrorCodeOf(error),
-      absl::StrCat("the group stopped before ", records->count(),
+  return MakeError(ErrorCodeOf(error), "the group stopped before ", records->count(),
                    records->count() == 1 ? " record that" : " records that", " cannot be read (",
                    RangeText(*records),
                    "), and has not committed past them. To skip them, stop the group's members "
                    "and run 'conclave offsets set ",
                    group, " ", records->partition.topic, " --partition ",
                    records->partition.partition.value(), " --to ", records->to.value(),
-                   "'. The error was: ", std::string(error.message())));
+                   "'. The error was: ", std::string(error.message()));
 }
 
 }  // namespace conclave::tools

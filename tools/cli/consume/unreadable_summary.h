@@ -23,14 +23,14 @@ class UnreadableSummary {
 
  private:
   int64_t count_ = 0;
-  // One text for each of the first ranges of offsets.
+  // Descriptions of the first unreadable offset ranges. Further ranges are only counted.
   std::vector<std::string> ranges_;
   int64_t more_ranges_ = 0;
   absl::Status first_error_;
 };
 
-// Returns the error of a group's member. If the member stopped before records that cannot be read,
-// the error also says how the group can skip them; any other error is returned unchanged.
+// Adds advice on how the group can skip unreadable records, if such records caused `error`. Returns
+// any other error unchanged.
 absl::Status ExplainUnreadable(const absl::Status& error, const std::string& group);
 
 }  // namespace conclave::tools

@@ -20,8 +20,8 @@
 #include "tools/cli/group/delete_offsets_command.h"
 #include "tools/cli/group/set_offsets_command.h"
 #include "tools/cli/group/share_report.h"
-#include "tools/cli/queue/redrive_command.h"
 #include "tools/cli/session/admin_session.h"
+#include "tools/cli/share/redrive_command.h"
 #include "tools/inspect/group_progress.h"
 #include "tools/inspect/share_progress.h"
 

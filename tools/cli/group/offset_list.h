@@ -17,7 +17,7 @@ using OffsetList = std::map<PartitionIndex, Offset>;
 // and for a partition that occurs twice.
 std::optional<OffsetList> ParseOffsetList(std::string_view text);
 
-// Returns the commands that take back a change of the `changed` partitions. `before` has the
+// Returns the commands that undo a change of the `changed` partitions. `before` has the
 // offsets that the group had committed for the topic.
 std::vector<std::string> UndoCommands(const std::string& group, const std::string& topic,
                                       const OffsetList& before, const OffsetList& changed);

@@ -71,14 +71,12 @@ absl::StatusOr<Offset> TargetIn(const SetOffsetsArguments& arguments, PartitionI
   if (Offset(offset) >= answer.log_start && Offset(offset) <= answer.high_watermark) {
     return Offset(offset);
   }
-  return MakeError(
-      v1::OFFSET_OUT_OF_RANGE,
-      absl::StrCat("offset ", offset, " is not in ",
+  return MakeError(v1::OFFSET_OUT_OF_RANGE, "offset ", offset, " is not in ",
                    ToString(client::TopicPartition{arguments.topic, partition}),
                    ", whose log has the offsets from ", answer.log_start.value(), " to ",
                    answer.high_watermark.value(),
                    "; nothing was changed. Use an offset in this range, or --partition to select "
-                   "partitions"));
+                   "partitions");
 }
 
 using LeaderAnswers = std::map<PartitionIndex, client::OffsetAnswer>;
@@ -214,10 +212,9 @@ int SetOffsets(const Globals& globals, const SetOffsetsArguments& arguments) {
     }
     PrintNewOffsets(globals, arguments, *before, *targets);
     if (arguments.dry_run && before->members > 0) {
-      return Report(MakeError(v1::NON_EMPTY_GROUP,
-                              absl::StrCat("group \"", arguments.group, "\" has ", before->members,
-                                           before->members == 1 ? " member" : " members",
-                                           "; stop the members before you set offsets")));
+      return Report(MakeError(v1::NON_EMPTY_GROUP, "group \"", arguments.group, "\" has ",
+                              before->members, before->members == 1 ? " member" : " members",
+                              "; stop the members before you set offsets"));
     }
     return kDone;
   });

@@ -8,7 +8,8 @@
 
 namespace conclave::tools {
 
-// Adds the members `lag`, `queue` (the sums) and `offsets` (the partitions) to an object.
+// Adds a share group's progress to a JSON object, as the fields `lag`, `queue` (sums over all
+// partitions) and `offsets` (each partition).
 void AddShareProgress(const ShareProgress& progress, Json& object);
 Json ShareNumbersToJson(const v1::SharePartitionDescription& numbers);
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <iostream>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/bytes/printable.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
@@ -27,9 +26,8 @@ absl::StatusOr<std::vector<v1::LinkedTopicStatus>> LinkContext::GetTopics() cons
   for (const std::string& name : options.topics) {
     const auto found = std::ranges::find(all, name, &v1::LinkedTopicStatus::name);
     if (found == all.end()) {
-      return MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION,
-                       absl::StrCat("the link ", options.name, " has no topic ", name,
-                                    "; 'conclave link status' lists its topics"));
+      return MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION, "the link ", options.name, " has no topic ",
+                       name, "; 'conclave link status' lists its topics");
     }
     named.push_back(*found);
   }

@@ -35,7 +35,7 @@ struct LinkOptions {
   bool yes = false;
 };
 
-// Has all that one command of 'conclave link' works with.
+// The options, the session and the helpers that each 'conclave link' command uses.
 struct LinkContext {
   // Returns the state of the link that the options name.
   absl::StatusOr<v1::LinkStatus> GetLink() const;

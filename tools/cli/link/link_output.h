@@ -13,8 +13,8 @@ class Message;
 
 namespace conclave::tools {
 
-// Returns a response of link.proto in the style of the other commands. Unlike protobuf's JSON, it
-// has numbers for all integers, null for absent fields, and enum values such as "copying".
+// Converts a response of link.proto to JSON in the style of the other commands. Unlike protobuf's
+// JSON, it has numbers for all integers, null for absent fields, and enum values such as "copying".
 Json LinkJson(const google::protobuf::Message& message);
 
 // Returns a text such as "[#####.....]  50%". It shows 100% only if nothing is left.

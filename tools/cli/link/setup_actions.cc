@@ -24,11 +24,10 @@ absl::Status CheckSecretStaysPrivate(AdminSession& session) {
   for (const v1::BrokerDescription& broker : cluster.brokers()) {
     ASSIGN_OR_RETURN(const Endpoint endpoint, ParseEndpoint(broker.endpoint()));
     if (!IsBeyondLoopback(endpoint)) continue;
-    return MakeError(
-        v1::POLICY_VIOLATION,
-        absl::StrCat("the secret for the source would reach the broker at ", broker.endpoint(),
+    return MakeError(v1::POLICY_VIOLATION, "the secret for the source would reach the broker at ",
+                     broker.endpoint(),
                      " without encryption. Secure this cluster with TLS, or add "
-                     "--allow-plaintext-secret if you trust the network"));
+                     "--allow-plaintext-secret if you trust the network");
   }
   return absl::OkStatus();
 }

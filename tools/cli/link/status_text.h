@@ -18,11 +18,12 @@ std::string CopyBar(const v1::LinkProgress& progress);
 // Returns a text such as "120 offsets behind, 1.5 MiB/s, about 40 s left".
 std::string CopySummary(const v1::LinkProgress& progress);
 
-// Returns true if no copy is more than a second behind its source. Returns an error if that cannot
-// happen without an operator. The response must list all partitions.
+// Returns true if no mirror partition is more than a second behind its source. Returns an error if
+// that cannot happen without an operator. The response must list all partitions.
 absl::StatusOr<bool> HaveCaughtUp(const v1::GetLinksResponse& response);
 
-// Lists the offsets that the source has beyond the promoted ends; empty if there are none.
+// Lists the offsets that producers wrote to the source cluster after its mirror topics were
+// promoted (made writable). Returns "" if there are no such offsets.
 std::string LateWritesText(const v1::LinkStatus& link);
 
 }  // namespace conclave::tools

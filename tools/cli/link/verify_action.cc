@@ -38,10 +38,8 @@ absl::Status ComparePartition(const LinkContext& context, v1::VerifyLinkRequest 
     if (!step.difference().empty()) total.differences.push_back(name + ": " + step.difference());
     if (!step.difference().empty() || step.next_offset() >= *end) return absl::OkStatus();
     if (step.next_offset() <= request.offset()) {
-      return MakeError(
-          v1::NOT_READY,
-          absl::StrCat("the comparison of ", name, " makes no progress at offset ",
-                       request.offset(), "; see 'conclave link status', and try again"));
+      return MakeError(v1::NOT_READY, "the comparison of ", name, " makes no progress at offset ",
+                       request.offset(), "; see 'conclave link status', and try again");
     }
     request.set_offset(step.next_offset());
     show_progress();

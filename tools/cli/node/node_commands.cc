@@ -10,7 +10,6 @@
 #include <thread>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "client/base/denial.h"
 #include "client/config/credentials.h"
 #include "common/base/error/error.h"
@@ -115,8 +114,8 @@ int ExecuteServer(const NodeFiles& node, const ProgramPaths& programs, const cha
   const std::string& program =
       node.role == NodeRole::kBroker ? programs.broker : programs.controller;
   execl(program.c_str(), program.c_str(), "--config", node.config_file.c_str(), option, nullptr);
-  return Report(MakeError(v1::UNKNOWN_SERVER_ERROR,
-                          absl::StrCat("cannot run ", program, ": ", std::strerror(errno))));
+  return Report(
+      MakeError(v1::UNKNOWN_SERVER_ERROR, "cannot run ", program, ": ", std::strerror(errno)));
 }
 
 int RunNode(const Globals& globals, const NodeArguments& arguments) {

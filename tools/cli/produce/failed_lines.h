@@ -32,10 +32,10 @@ class FailedLines {
 
  private:
   struct Cause {
-    // The error of the line that was added first.
+    // The error message of the first input line that was added with this cause.
     std::string text;
     uint64_t count = 0;
-    // First and last line of each run of consecutive lines. Lines may be added out of order.
+    // First and last line of each range of consecutive lines. Lines may be added out of order.
     std::map<uint64_t, uint64_t> runs;
   };
 

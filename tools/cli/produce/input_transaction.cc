@@ -35,9 +35,9 @@ absl::Status InputTransaction::Begin() {
   const v1::ErrorCode code = ErrorCodeOf(status);
   if (code != v1::TRANSACTIONAL_ID_AUTHORIZATION_FAILED || !id_.starts_with(kRandomIdPrefix))
     return status;
-  return MakeError(code, absl::StrCat(std::string(status.message()),
-                                      ". This id is random, so first choose a lasting one with "
-                                      "--transactional-id"));
+  return MakeError(code, std::string(status.message()),
+                   ". This id is random, so first choose a lasting one with "
+                   "--transactional-id");
 }
 
 absl::Status InputTransaction::Commit() {
@@ -48,13 +48,11 @@ absl::Status InputTransaction::Commit() {
     return status;
   }
   const v1::ErrorCode code = ErrorCodeOf(status);
-  return MakeError(
-      code,
-      absl::StrCat(std::string(status.message()),
+  return MakeError(code, std::string(status.message()),
                    HasNoEffect(code) ? ". Nothing was stored"
                                      : absl::StrCat(". The topic has the whole input or nothing of "
                                                     "it; 'conclave transaction describe ",
-                                                    id_, "' shows which")));
+                                                    id_, "' shows which"));
 }
 
 void InputTransaction::WaitUntilVisible() {

@@ -22,7 +22,8 @@ class InputTransaction {
   absl::Status Begin();
   // Commits, and waits until consumers can read the records. An error says whether they are stored.
   absl::Status Commit();
-  // Aborts. If that fails, it prints how long consumers have to wait.
+  // Aborts the transaction. If the abort fails, prints how long the open transaction will block
+  // read_committed consumers.
   void Abort();
 
  private:

@@ -10,7 +10,6 @@
 #include <utility>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 
@@ -40,8 +39,7 @@ absl::StatusOr<std::unique_ptr<LineInput>> LineInput::Open(const std::string& fi
   }
   const int fd = open(file.c_str(), O_RDONLY | O_CLOEXEC);
   if (fd < 0) {
-    return MakeError(v1::INVALID_REQUEST,
-                     absl::StrCat("cannot read ", file, ": ", std::strerror(errno)));
+    return MakeError(v1::INVALID_REQUEST, "cannot read ", file, ": ", std::strerror(errno));
   }
   return std::unique_ptr<LineInput>(new LineInput(file, fd, longest_line_bytes));
 }
@@ -53,8 +51,7 @@ absl::StatusOr<size_t> LineInput::Read(char* into, size_t size) {
     at_end_ = count == 0;
     if (count >= 0) return static_cast<size_t>(count);
     if (errno == EINTR) continue;
-    return MakeError(v1::INVALID_REQUEST,
-                     absl::StrCat("cannot read ", name_, ": ", std::strerror(errno)));
+    return MakeError(v1::INVALID_REQUEST, "cannot read ", name_, ": ", std::strerror(errno));
   }
 }
 
@@ -84,8 +81,8 @@ absl::StatusOr<std::string> LineInput::ReadAll(const StopSignal& stop) {
     ASSIGN_OR_RETURN(const auto size, Read(buffer.data(), buffer.size()));
     if (size == 0) break;
     if (all.size() + size > longest_bytes_) {
-      return MakeError(v1::MESSAGE_TOO_LARGE, absl::StrCat(name_, " has more than ", longest_bytes_,
-                                                           " bytes, the maximum size of a record"));
+      return MakeError(v1::MESSAGE_TOO_LARGE, name_, " has more than ", longest_bytes_,
+                       " bytes, the maximum size of a record");
     }
     all.append(buffer.data(), size);
   }
@@ -104,10 +101,9 @@ absl::Status LineInput::FinishLine(const LineSplitter::Take& take) {
     const int ready = left.count() <= 0 ? 0 : poll(&polled, 1, static_cast<int>(left.count()));
     if (ready < 0 && errno == EINTR) continue;
     if (ready <= 0) {
-      take(
-          MakeError(v1::INVALID_RECORD,
-                    absl::StrCat("the command was stopped in the middle of this line, whose first ",
-                                 splitter_.pending_bytes(), " bytes were read and not sent")));
+      take(MakeError(v1::INVALID_RECORD,
+                     "the command was stopped in the middle of this line, whose first ",
+                     splitter_.pending_bytes(), " bytes were read and not sent"));
       return absl::OkStatus();
     }
     char byte;

@@ -17,7 +17,8 @@ namespace conclave::tools {
 // Reads lines from a file or from stdin, and stops between two lines when a signal asks for it.
 class LineInput {
  public:
-  // An empty name or "-" stands for stdin. INVALID_REQUEST if the file cannot be opened.
+  // Opens the input file. An empty name or "-" stands for stdin. INVALID_REQUEST if the file cannot
+  // be opened.
   static absl::StatusOr<std::unique_ptr<LineInput>> Open(const std::string& file,
                                                          size_t longest_line_bytes);
   ~LineInput();
@@ -44,8 +45,8 @@ class LineInput {
   void Abandon() { is_abandoned_ = true; }
 
   // Returns the whole input. If `stop` receives a signal before its end, returns what was read so
-  // far; at_end() then returns false. Returns MESSAGE_TOO_LARGE if the input is longer than the
-  // longest line, and INVALID_REQUEST if reading fails.
+  // far; at_end() then returns false. Returns MESSAGE_TOO_LARGE if the input is longer than
+  // `longest_line_bytes`, and INVALID_REQUEST if reading fails.
   absl::StatusOr<std::string> ReadAll(const StopSignal& stop);
 
  private:

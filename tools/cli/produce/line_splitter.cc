@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 
 namespace conclave::tools {
@@ -16,9 +15,8 @@ void LineSplitter::Append(std::string_view bytes, const Take& take) {
   skipping_ = true;
   // Also releases the memory.
   rest_ = std::string();
-  take(MakeError(v1::MESSAGE_TOO_LARGE,
-                 absl::StrCat("the line is longer than ", longest_,
-                              " bytes, which is more than any topic accepts")));
+  take(MakeError(v1::MESSAGE_TOO_LARGE, "the line is longer than ", longest_,
+                 " bytes, which is more than any topic accepts"));
 }
 
 void LineSplitter::Add(std::string_view bytes, const Take& take) {

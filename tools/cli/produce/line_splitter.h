@@ -22,7 +22,7 @@ class LineSplitter {
   explicit LineSplitter(size_t longest_bytes) : longest_(longest_bytes) {}
 
   void Add(std::string_view bytes, const Take& take);
-  // Must be called after the last byte.
+  // Passes a final line without "\n" to `take`. Call it at the end of the input.
   void End(const Take& take);
 
   // The number of bytes of the current, incomplete line.

@@ -59,10 +59,9 @@ class Tally {
     }
     failed_.Add(line, status);
     if (!first_failure_.ok()) return;
-    first_failure_ =
-        has_lines_ ? MakeError(ErrorCodeOf(status),
-                               absl::StrCat("line ", line, ": ", std::string(status.message())))
-                   : status;
+    first_failure_ = has_lines_ ? MakeError(ErrorCodeOf(status), "line ", line, ": ",
+                                            std::string(status.message()))
+                                : status;
   }
 
   // Returns the first error of a record, with its line. Returns OK if none has failed.
@@ -192,8 +191,7 @@ class ProduceRun {
       status = transaction.Commit();
       progress.reset();
       if (status.ok()) return tally_.Show(globals, session_.clock().Now() - begun);
-      Report(MakeError(ErrorCodeOf(status),
-                       absl::StrCat(std::string(status.message()), TimeoutAdvice(begun))));
+      Report(MakeError(ErrorCodeOf(status), std::string(status.message()), TimeoutAdvice(begun)));
       return HasNoEffect(ErrorCodeOf(status)) ? kRefused : kUnreachable;
     }
     progress.reset();
@@ -203,9 +201,8 @@ class ProduceRun {
                 << std::endl;
       return ExitCodeForSignal(signal);
     }
-    Report(MakeError(
-        ErrorCodeOf(status),
-        absl::StrCat(std::string(status.message()), ". Nothing was stored", TimeoutAdvice(begun))));
+    Report(MakeError(ErrorCodeOf(status), std::string(status.message()), ". Nothing was stored",
+                     TimeoutAdvice(begun)));
     return kRefused;
   }
 

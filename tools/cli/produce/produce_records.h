@@ -26,9 +26,10 @@ struct ProduceArguments {
   int32_t partition = -1;
   bool keep_partitions = false;
   bool no_idempotence = false;
-  // Sends the input in one transaction. The next two members are used only then.
+  // Sends the input in one transaction. `transactional_id` and `transaction_timeout_seconds` are
+  // used only then.
   bool atomic = false;
-  // Empty for a random id.
+  // The transactional id; empty to use a random id.
   std::string transactional_id;
   int transaction_timeout_seconds = 60;
 };

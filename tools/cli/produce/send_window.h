@@ -28,8 +28,8 @@ class SendWindow {
     const size_t next = latency < prompt_ ? bytes() + size : bytes() - std::min(size, bytes());
     bytes_.store(std::min(std::max(next, kLeastBytes), most_), std::memory_order_relaxed);
   }
-  // Removes the limit. During an outage, each small part of the input would otherwise wait for the
-  // whole timeout.
+  // Removes the limit after a delivery timeout. Otherwise, during an outage, the input would fail
+  // one small window at a time, and each window would wait for the whole timeout.
   void TimedOut() { bytes_.store(most_, std::memory_order_relaxed); }
 
  private:

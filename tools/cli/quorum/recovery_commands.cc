@@ -61,7 +61,7 @@ void PrintDirectory(const StoredMetadata& stored, std::ostream& out) {
     out << "no metadata\n";
   } else {
     out << "quorum " << stored.image->history().quorum
-        << ", topics: " << stored.image->topics().size()
+        << ", topics: " << stored.image->topics_including_deleted().size()
         << ", brokers: " << stored.image->brokers().size() << ", last change "
         << IsoTimeText(stored.image->history().changed_unix_ms) << "\n";
   }
@@ -76,7 +76,7 @@ void PrintPlan(const QuorumRecovery& recovery, std::ostream& out) {
       << "with the metadata of " << recovery.source().directory << ".\n";
   if (recovery.directories().back().identity.role == NodeRole::kBroker) {
     out << "This is the newest metadata that has every change that these brokers know.\n";
-  } else if (image.topics().empty()) {
+  } else if (image.topics_including_deleted().empty()) {
     out << "WARNING: this metadata has no topics. You probably need --from-broker.\n";
   }
   out << "What may be lost: all topics, partitions, settings and reassignments that it lacks.\n"
@@ -126,10 +126,9 @@ absl::StatusOr<v1::DescribeTopicsResponse> TopicsOf(AdminSession& session, Clust
   ASSIGN_OR_RETURN(const auto state,
                    session.Call(&client::AdminClient::DescribeQuorum, v1::DescribeQuorumRequest()));
   if (state.quorum_id() != quorum.ToBytes()) {
-    return MakeError(v1::INVALID_REQUEST,
-                     absl::StrCat("the controllers belong to quorum ", IdText(state.quorum_id()),
-                                  ", not to ", quorum.ToString(),
-                                  ". Check --quorum-id and --bootstrap. Nothing was changed"));
+    return MakeError(v1::INVALID_REQUEST, "the controllers belong to quorum ",
+                     IdText(state.quorum_id()), ", not to ", quorum.ToString(),
+                     ". Check --quorum-id and --bootstrap. Nothing was changed");
   }
   return topics;
 }
@@ -179,10 +178,9 @@ absl::Status CheckSettings(AdminSession& session, const StoredMetadata& stored,
   if (commands.empty()) return absl::OkStatus();
   return MakeError(
       v1::INVALID_REQUEST,
-      absl::StrCat(
-          "the controllers' settings would delete records that this broker's settings keep. "
-          "Restore the broker's settings, and then repeat this command:\n",
-          commands, "If the deletion is intended, add --allow-deletion. Nothing was changed"));
+      "the controllers' settings would delete records that this broker's settings keep. "
+      "Restore the broker's settings, and then repeat this command:\n",
+      commands, "If the deletion is intended, add --allow-deletion. Nothing was changed");
 }
 
 // Compares the broker's metadata with that of the controllers, and prints what would change.
@@ -226,10 +224,8 @@ int PlanAcceptance(const Globals& globals, AdminSession& session, const StoredMe
 int Accept(const Globals& globals, const AcceptArguments& arguments) {
   const auto quorum = QuorumId::Parse(arguments.quorum_id);
   if (!quorum || quorum->IsNone()) {
-    return Report(
-        MakeError(v1::INVALID_REQUEST,
-                  absl::StrCat("'", arguments.quorum_id,
-                               "' is not a quorum id; 'conclave quorum status' shows it")));
+    return Report(MakeError(v1::INVALID_REQUEST, "'", arguments.quorum_id,
+                            "' is not a quorum id; 'conclave quorum status' shows it"));
   }
   PosixFileSystem fs;
   const auto stored = ReadDirectoriesToAccept(fs, arguments.directories, *quorum);

@@ -7,7 +7,6 @@
 #include <thread>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "common/base/clock/system_clock.h"
 #include "common/base/error/error.h"
@@ -81,11 +80,9 @@ int Complete(const Globals& globals, AdminSession& session,
       Repeat(Duration::Seconds(globals.timeout_seconds), [&]() -> absl::StatusOr<Response> {
         auto response = session.Call(method, request);
         if (!response.ok() || response->waiting_for().empty()) return response;
-        return MakeError(
-            v1::NOT_READY,
-            absl::StrCat("the change is not complete after ", globals.timeout_seconds,
-                         " s: ", response->waiting_for(),
-                         ". Check 'conclave quorum status', and repeat the command to continue"));
+        return MakeError(v1::NOT_READY, "the change is not complete after ",
+                         globals.timeout_seconds, " s: ", response->waiting_for(),
+                         ". Check 'conclave quorum status', and repeat the command to continue");
       });
   return last.ok() ? PrintVoters(globals, session) : Report(last.status());
 }

@@ -5,7 +5,6 @@
 #include <utility>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/types/ids.h"
@@ -42,28 +41,23 @@ absl::StatusOr<v1::QuorumMemberId> FindAdded(const v1::DescribeQuorumResponse& q
   if (arguments.remove == node && arguments.directory_id.empty() &&
       !Find(quorum.voters(), node, /*only_reachable=*/true).empty() && found.size() <= 1) {
     return MakeError(
-        v1::NOT_READY,
-        absl::StrCat("voter ", node, " is running; it may be the new controller already. ",
-                     found.empty()
-                         ? "No observer has its node id; see 'conclave quorum replace-voter --help'"
-                         : "To replace it by the observer, add --directory-id=" +
-                               DirectoryId::FromBytes(found.front().directory_id())
-                                   .value_or(DirectoryId())
-                                   .ToString()));
+        v1::NOT_READY, "voter ", node, " is running; it may be the new controller already. ",
+        found.empty() ? "No observer has its node id; see 'conclave quorum replace-voter --help'"
+                      : "To replace it by the observer, add --directory-id=" +
+                            DirectoryId::FromBytes(found.front().directory_id())
+                                .value_or(DirectoryId())
+                                .ToString());
   }
   if (found.size() == 1) return found.front();
   if (found.empty()) {
-    return MakeError(v1::NOT_READY,
-                     absl::StrCat("the quorum has no observer with node id ", node,
-                                  arguments.directory_id.empty() ? "" : " and this directory id",
-                                  ". Format the new controller without --initial-voters (or with "
-                                  "--replace-lost-disk), start it "
-                                  "with controller.bootstrap, and check 'conclave quorum status'"));
+    return MakeError(v1::NOT_READY, "the quorum has no observer with node id ", node,
+                     arguments.directory_id.empty() ? "" : " and this directory id",
+                     ". Format the new controller without --initial-voters (or with "
+                     "--replace-lost-disk), start it "
+                     "with controller.bootstrap, and check 'conclave quorum status'");
   }
-  return MakeError(
-      v1::INVALID_REQUEST,
-      absl::StrCat("several observers have node id ", node,
-                   ". Choose one with --directory-id; 'conclave quorum status' lists them"));
+  return MakeError(v1::INVALID_REQUEST, "several observers have node id ", node,
+                   ". Choose one with --directory-id; 'conclave quorum status' lists them");
 }
 
 }  // namespace
@@ -71,9 +65,8 @@ absl::StatusOr<v1::QuorumMemberId> FindAdded(const v1::DescribeQuorumResponse& q
 absl::StatusOr<v1::ChangeVotersRequest> MakeVoterRequest(const v1::DescribeQuorumResponse& quorum,
                                                          const VoterArguments& arguments) {
   if (!arguments.directory_id.empty() && !DirectoryId::Parse(arguments.directory_id)) {
-    return MakeError(v1::INVALID_REQUEST,
-                     absl::StrCat("'", arguments.directory_id,
-                                  "' is not a directory id; see 'conclave quorum status'"));
+    return MakeError(v1::INVALID_REQUEST, "'", arguments.directory_id,
+                     "' is not a directory id; see 'conclave quorum status'");
   }
   v1::ChangeVotersRequest request;
   request.set_cluster_id(quorum.cluster_id());
@@ -85,11 +78,9 @@ absl::StatusOr<v1::ChangeVotersRequest> MakeVoterRequest(const v1::DescribeQuoru
   Members found = Find(quorum.voters(), *arguments.remove, /*only_reachable=*/false);
   if (found.empty()) found = Find(quorum.observers(), *arguments.remove, /*only_reachable=*/false);
   if (found.empty()) {
-    return MakeError(
-        v1::INVALID_REQUEST,
-        absl::StrCat("controller ", *arguments.remove,
+    return MakeError(v1::INVALID_REQUEST, "controller ", *arguments.remove,
                      " is not a voter; see 'conclave quorum status'",
-                     arguments.add ? ". If it was removed already, use add-voter" : ""));
+                     arguments.add ? ". If it was removed already, use add-voter" : "");
   }
   if (found.front().directory_id() != request.add().directory_id())
     *request.mutable_remove() = found.front();

@@ -14,14 +14,15 @@ namespace conclave::tools {
 struct VoterArguments {
   std::optional<int32_t> add = {};
   std::optional<int32_t> remove = {};
-  // The directory id of the added controller, as text. Empty: its only observer that answers.
+  // The directory id of the added controller, as text. If it is empty, exactly one reachable
+  // observer must have the node id, and that observer is added.
   std::string directory_id = {};
 };
 
-// Looks up the directory ids in the leader's description of the quorum. A change that is complete
-// or half done is no error, so a command can be repeated. Returns NOT_READY if the new controller
-// is not an observer yet or the old one still answers, and INVALID_REQUEST if the arguments are
-// wrong or ambiguous.
+// Builds the request that changes the voters. It finds their directory ids in the leader's
+// description of the quorum. A change that is complete or half done is no error, so a command can
+// be repeated. Returns NOT_READY if the new controller is not an observer yet or the old one still
+// answers, and INVALID_REQUEST if the arguments are wrong or ambiguous.
 absl::StatusOr<v1::ChangeVotersRequest> MakeVoterRequest(const v1::DescribeQuorumResponse& quorum,
                                                          const VoterArguments& arguments);
 

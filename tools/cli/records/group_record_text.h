@@ -8,10 +8,10 @@
 
 namespace conclave::tools {
 
-// Like RecordToJson(), for records of __consumer_offsets. The key and the value become objects with
-// the fields of group_records.proto and ids as text. The key has an additional member `kind`:
-// group, member, offset, share_page and so on. The value is null for a tombstone. Records that
-// cannot be decoded are printed like those of other topics.
+// Decodes a record of __consumer_offsets, and returns it as JSON in the format of RecordToJson().
+// The key and the value become objects with the fields of group_records.proto and ids as text. The
+// key has an additional member `kind`: group, member, offset, share_page and so on. The value is
+// null for a tombstone. Records that cannot be decoded are printed like those of other topics.
 std::string GroupRecordToJson(const client::TopicPartition& partition, const RecordView& record);
 
 }  // namespace conclave::tools

@@ -119,8 +119,7 @@ bool RecordOutput::HasLostRecords() const {
 int RecordOutput::ExitCode() const {
   if (!decoder_error_.ok()) return Report(decoder_error_);
   if (error_ == EPIPE) return kDone;
-  return Report(MakeError(v1::INVALID_REQUEST,
-                          absl::StrCat("cannot write to stdout: ", std::strerror(error_))));
+  return Report(MakeError(v1::INVALID_REQUEST, "cannot write to stdout: ", std::strerror(error_)));
 }
 
 void RecordOutput::Put(std::string_view bytes) {

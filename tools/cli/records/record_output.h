@@ -28,15 +28,16 @@ class RecordOutput {
   RecordOutput(std::optional<RecordTemplate> text, RecordFilter filter,
                schemas::RecordDecoder* decoder);
 
-  // Prints the record and returns true if it matches the filter. A record that does not fit its
-  // schema keeps its bytes, and causes a warning. If the registry cannot be used, the output fails
-  // like after a write error, so that a group does not commit the record.
+  // Prints the record and returns true if it matches the filter. A record that does not match its
+  // schema is printed undecoded, with a warning. If the schema registry is unavailable, failed()
+  // becomes true, so that a group does not commit the record.
   bool WriteIfMatching(const client::TopicPartition& partition, const RecordView& record);
   // Flushes the output. Afterwards failed() returns true if something could not be written, or if
   // the reader has closed the output.
   void Flush();
   bool failed() const { return failed_; }
-  // Returns true if a write has failed, or if the reader has closed a pipe that still holds output.
+  // Returns true if a write has failed, or if the reader has closed a pipe before it read all
+  // output.
   bool HasLostRecords() const;
   // Removes the progress line. Call it before anything is printed on stderr.
   void EndProgress() { progress_.reset(); }
@@ -64,7 +65,8 @@ class RecordOutput {
   absl::Status decoder_error_;
   int64_t undecoded_parts_ = 0;
   bool has_warned_about_schema_id_ = false;
-  // Written by the command's thread and read by the thread of the progress line.
+  // The numbers of records and bytes for the progress line. The command's thread writes them, and
+  // the progress thread reads them.
   std::atomic<uint64_t> records_{0};
   std::atomic<uint64_t> bytes_{0};
   std::optional<Progress> progress_;

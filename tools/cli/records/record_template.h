@@ -19,7 +19,8 @@ namespace conclave::tools {
 // header prints nothing there. The escapes are \n, \t, \0, \\ and \{.
 class RecordTemplate {
  public:
-  // Returns INVALID_REQUEST for an unknown field or escape; the message lists the valid ones.
+  // Parses a template. Returns INVALID_REQUEST for an unknown field or escape; the message lists
+  // the valid ones.
   static absl::StatusOr<RecordTemplate> Parse(std::string_view text);
 
   // Appends the text for a record to `output`.
@@ -41,7 +42,7 @@ class RecordTemplate {
   };
   struct Part {
     Field field;
-    // The text of kText, and the name of the header of kHeader.
+    // The literal text if `field` is kText, or the header name if `field` is kHeader.
     std::string text;
   };
 

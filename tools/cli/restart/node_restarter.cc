@@ -62,9 +62,9 @@ Reason NodeRestarter::WhyNodeIsNeeded(const RestartNode& node) {
     ASSIGN_OR_RETURN(const bool lasts, Lasts(session_, node, obstacle));
     if (lasts && options_.allow_unavailable) continue;
     if (lasts) {
-      return MakeError(v1::POLICY_VIOLATION,
-                       absl::StrCat(node.Name(), " cannot be stopped: ", FindingText(obstacle),
-                                    "To accept this, add --allow-unavailable."));
+      return MakeError(v1::POLICY_VIOLATION, node.Name(),
+                       " cannot be stopped: ", FindingText(obstacle),
+                       "To accept this, add --allow-unavailable.");
     }
     const std::string partitions = PartitionsText(obstacle);
     reasons.push_back(absl::StrCat(obstacle.what(), " (", partitions,
@@ -92,10 +92,9 @@ absl::Status NodeRestarter::Restart(const RestartNode& node) {
 absl::Status NodeRestarter::RunCommandFor(const RestartNode& node) {
   const auto endpoint = ParseEndpoint(node.address);
   if (!endpoint.ok()) {
-    return MakeError(
-        v1::INVALID_REQUEST,
-        absl::StrCat("the host of ", node.Name(), " is unknown, because its address is \"",
-                     node.address, "\"; give --bootstrap a listener that it has"));
+    return MakeError(v1::INVALID_REQUEST, "the host of ", node.Name(),
+                     " is unknown, because its address is \"", node.address,
+                     "\"; give --bootstrap a listener that it has");
   }
   std::cerr << "  Running the command for " << node.Name() << " on " << endpoint->host << std::endl;
   const absl::Status status = RunShellCommand(options_.command,
@@ -124,17 +123,16 @@ absl::StatusOr<std::unique_ptr<ProcessWatch>> NodeRestarter::Watch(const Restart
                                               NodeLabel(NodeId(node.id)));
   const absl::Status answer = watch->WaitForAnswer(kConnectTimeout);
   if (answer.ok()) return watch;
-  return MakeError(ErrorCodeOf(answer), absl::StrCat("cannot reach ", node.Name(), " at ",
-                                                     node.address, ": ", answer.message()));
+  return MakeError(ErrorCodeOf(answer), "cannot reach ", node.Name(), " at ", node.address, ": ",
+                   answer.message());
 }
 
 absl::Status NodeRestarter::RestartController(const RestartNode& node) {
   const auto old_process = Watch(node);
   if (!old_process.ok() && !node.is_down) {
-    return MakeError(ErrorCodeOf(old_process.status()),
-                     absl::StrCat(old_process.status().message(),
-                                  "\nThis machine must reach the controllers to check their "
-                                  "restarts. Use another machine, or --nodes brokers."));
+    return MakeError(ErrorCodeOf(old_process.status()), old_process.status().message(),
+                     "\nThis machine must reach the controllers to check their "
+                     "restarts. Use another machine, or --nodes brokers.");
   }
   RETURN_IF_ERROR(RunCommandFor(node));
   RETURN_IF_ERROR(waiter_.WaitUntil(node.Name() + " has stopped", [&]() -> Reason {

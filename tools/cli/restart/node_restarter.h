@@ -17,13 +17,15 @@ namespace conclave::tools {
 class AdminSession;
 
 // Restarts single nodes with the operator's command, and checks the cluster before and after.
-// docs/decisions/0071-files-bundles-and-restarts.md explains the evidence of a restart.
+// docs/decisions/0071-files-bundles-and-restarts.md explains how it detects that a node has
+// restarted.
 class NodeRestarter {
  public:
   struct Options {
     // The shell command that restarts one node.
     std::string command;
-    // Accepts the obstacles of CheckStop that waiting cannot remove.
+    // If true, restarts a node even if stopping it always causes unavailability, such as the broker
+    // of a topic with one replica.
     bool allow_unavailable = false;
   };
 
@@ -53,7 +55,8 @@ class NodeRestarter {
   absl::Status RestartBroker(const RestartNode& node);
   absl::Status RestartController(const RestartNode& node);
   absl::Status RunCommandFor(const RestartNode& node);
-  // Returns a watch of a controller that has answered.
+  // Starts to watch for the exit of the controller's process. Returns once the controller has
+  // answered.
   absl::StatusOr<std::unique_ptr<ProcessWatch>> Watch(const RestartNode& node);
   absl::Status WaitForController(const RestartNode& node);
 

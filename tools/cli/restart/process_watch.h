@@ -15,7 +15,7 @@ namespace conclave::tools {
 // thread.
 class ProcessWatch {
  public:
-  // Starts to connect. `node` is the NodeLabel() of the node that must have the address.
+  // Starts to connect to `address`. `node` is the NodeLabel() of the node that is expected there.
   ProcessWatch(const ClientSecurity& security, const std::string& address, const std::string& node);
   ~ProcessWatch();
 

@@ -7,8 +7,8 @@
 #include "common/base/types/time.h"
 #include "conclave/v1/admin.pb.h"
 
-// These functions decide whether a node is back after its restart. Each one returns what the node
-// still lacks, as a clause for operators; empty if it lacks nothing.
+// These functions decide whether a node is back after its restart. Each function returns a text for
+// operators that says why the node is not ready; empty if it is ready.
 namespace conclave::tools {
 
 // Checks that the broker is active with a greater epoch than `old_epoch`.
@@ -19,8 +19,9 @@ std::string WhyBrokerIsNotBack(const v1::DescribeClusterResponse& cluster, int32
 // removes do not count.
 std::string WhyBrokerIsNotInSync(const v1::DescribeTopicsResponse& topics, int32_t id);
 
-// Checks that the controller is in sync, and has answered the leader within `running_for`. That is
-// the time for which its new process is known to run. An older answer may come from the old one.
+// Checks that the controller is in sync, and has answered the leader within `running_for`.
+// `running_for` is the known uptime of the new process. An earlier answer may have come from the
+// process before the restart.
 std::string WhyControllerIsNotInSync(const v1::DescribeQuorumResponse& quorum, int32_t id,
                                      Duration running_for);
 

@@ -56,9 +56,8 @@ absl::StatusOr<std::vector<RestartNode>> SelectNodes(const std::vector<RestartNo
     unknown.erase(whole_role);
   }
   if (unknown.empty()) return selected;
-  return MakeError(v1::INVALID_REQUEST,
-                   absl::StrCat("the cluster has no node \"", *unknown.begin(),
-                                "\"; its nodes are ", absl::StrJoin(NamesOf(nodes), ", ")));
+  return MakeError(v1::INVALID_REQUEST, "the cluster has no node \"", *unknown.begin(),
+                   "\"; its nodes are ", absl::StrJoin(NamesOf(nodes), ", "));
 }
 
 std::vector<std::string> NamesOf(const std::vector<RestartNode>& nodes) {

@@ -26,8 +26,9 @@ struct RestartNode {
 };
 
 // Returns the nodes in the order of their restarts: the controllers with the active one last, and
-// then the brokers. Nodes that are down come first in their role, because the others may be needed
-// until they are back. Observers that are down are left out, because they were usually removed.
+// then the brokers. Nodes that are down come first in their role, because stopping a running node
+// may be unsafe while another node is down. Observers that are down are left out, because they were
+// usually removed.
 std::vector<RestartNode> RestartOrder(const v1::DescribeQuorumResponse& quorum,
                                       const v1::DescribeClusterResponse& cluster);
 

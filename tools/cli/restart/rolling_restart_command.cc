@@ -6,7 +6,6 @@
 #include <string>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "common/base/clock/system_clock.h"
 #include "common/base/error/error.h"
@@ -75,8 +74,8 @@ absl::Status RestartAll(NodeRestarter& restarter, const Waiter& waiter, const St
     std::cerr << "Restarting " << node.Name() << " (" << state.restarted.size() + 1 << " of "
               << total << ")" << std::endl;
     if (const absl::Status status = RestartOne(restarter, stop, node.Name()); !status.ok()) {
-      return MakeError(ErrorCodeOf(status), absl::StrCat("the rolling restart has stopped at ",
-                                                         node.Name(), ": ", status.message()));
+      return MakeError(ErrorCodeOf(status), "the rolling restart has stopped at ", node.Name(),
+                       ": ", status.message());
     }
     std::cerr << "  " << node.Name() << " has restarted and is in sync" << std::endl;
     state.restarted.push_back(node.Name());

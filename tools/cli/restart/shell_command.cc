@@ -38,11 +38,10 @@ absl::Status RunShellCommand(const std::string& command,
     if (ended < 0) return CommandError(absl::StrCat("has no result: ", std::strerror(errno)));
     if (clock.Now() >= deadline) {
       kill(pid, SIGKILL);
-      return MakeError(
-          v1::REQUEST_TIMED_OUT,
-          absl::StrCat("your command has not ended after ", timeout.milliseconds() / 1000,
+      return MakeError(v1::REQUEST_TIMED_OUT, "your command has not ended after ",
+                       timeout.milliseconds() / 1000,
                        " s. Its shell was killed, but the programs that it has "
-                       "started may still run"));
+                       "started may still run");
     }
     poll(nullptr, 0, kChildPollMs);
   }

@@ -15,8 +15,8 @@ namespace conclave::tools {
 // Waits for conditions within a time limit, and reports what it waits for.
 class Waiter {
  public:
-  // Returns why the condition is not true yet; empty if it is true. An error that is retriable
-  // counts as such a reason, and every other error ends the wait.
+  // Returns why the condition is not true yet; empty if it is true. After a retriable error the
+  // wait continues; any other error ends it.
   using Check = std::function<absl::StatusOr<std::string>()>;
   // Pauses between two checks. An error ends the wait.
   using Pause = std::function<absl::Status()>;
@@ -25,8 +25,9 @@ class Waiter {
   Waiter(const Clock& clock, Duration timeout, Pause pause, std::ostream& progress)
       : clock_(clock), timeout_(timeout), pause_(std::move(pause)), progress_(progress) {}
 
-  // `goal` is a clause such as "broker-1 is back". At the time limit, returns REQUEST_TIMED_OUT
-  // with the last reason. A long wait prints its reason every ten seconds.
+  // Repeats `check` until the condition is true. `goal` describes the condition for messages, such
+  // as "broker-1 is back". At the time limit, returns REQUEST_TIMED_OUT with the last reason. A
+  // long wait prints its reason every ten seconds.
   absl::Status WaitUntil(const std::string& goal, const Check& check) const;
 
   const Clock& clock() const { return clock_; }

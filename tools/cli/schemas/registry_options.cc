@@ -4,7 +4,6 @@
 #include <cstring>
 #include <fstream>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/clock/system_clock.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
@@ -32,18 +31,16 @@ std::string ToCanonicalUrl(std::string& text) {
 absl::StatusOr<std::string> ReadLogin(const std::string& path) {
   std::ifstream file(path);
   if (!file) {
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat("cannot read ", path, ": ", std::strerror(errno),
-                                  ". Check --schema-registry-login-file"));
+    return MakeError(v1::INVALID_CONFIG, "cannot read ", path, ": ", std::strerror(errno),
+                     ". Check --schema-registry-login-file");
   }
   char line[4096] = "";
   file.getline(line, sizeof line);
   std::string login = line;
   if (login.ends_with('\r')) login.pop_back();
   if (file.fail() || login.find(':') == std::string::npos) {
-    return MakeError(
-        v1::INVALID_CONFIG,
-        absl::StrCat("the first line of ", path, " must be USER:PASSWORD for the schema registry"));
+    return MakeError(v1::INVALID_CONFIG, "the first line of ", path,
+                     " must be USER:PASSWORD for the schema registry");
   }
   return login;
 }

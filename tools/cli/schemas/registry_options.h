@@ -17,11 +17,11 @@ struct RegistryOptions {
   std::string ca_file;
 };
 
-// `options` must outlive the parsing.
+// Adds --schema-registry and its related options to `command`. `options` must outlive the parsing.
 void AddRegistryOptions(Command& command, RegistryOptions& options);
 
-// Returns nullptr without --schema-registry, and INVALID_CONFIG if a file cannot be used. It does
-// not connect to the registry yet.
+// Creates the decoder for records with a schema id. Returns nullptr without --schema-registry, and
+// INVALID_CONFIG if a file cannot be used. It does not connect to the registry yet.
 absl::StatusOr<std::shared_ptr<schemas::RecordDecoder>> NewRecordDecoder(
     const RegistryOptions& options);
 

@@ -123,10 +123,9 @@ int RemoveAcls(const Globals& globals, AdminSession& session, const Acls& acls) 
       const auto& deleted = response->results(i).deleted();
       removed.insert(removed.end(), deleted.begin(), deleted.end());
       if (!deleted.empty()) continue;
-      exit_code = Report(MakeError(
-          v1::RESOURCE_NOT_FOUND,
-          absl::StrCat("there is no ACL ", OptionsFor(acls[first + static_cast<size_t>(i)]),
-                       "; see 'conclave acl list'")));
+      exit_code = Report(MakeError(v1::RESOURCE_NOT_FOUND, "there is no ACL ",
+                                   OptionsFor(acls[first + static_cast<size_t>(i)]),
+                                   "; see 'conclave acl list'"));
     }
   }
   if (globals.json() || !removed.empty()) PrintAcls(globals, "REMOVED FOR", removed);

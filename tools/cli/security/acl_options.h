@@ -11,18 +11,18 @@ namespace conclave::tools {
 
 // The options with which the commands of 'conclave acl' name ACLs. All errors are INVALID_REQUEST.
 struct AclOptions {
-  // Names without "User:".
+  // User names, without the prefix "User:".
   std::vector<std::string> users = {};
   std::vector<std::string> principals = {};
-  // Names without "Role:" and "Group:".
+  // The names of roles and of OIDC token groups, without the prefixes "Role:" and "Group:".
   std::vector<std::string> roles = {};
   std::vector<std::string> token_groups = {};
-  // Empty: all hosts.
+  // The client IP addresses to which the ACLs apply. Empty: all hosts.
   std::vector<std::string> hosts = {};
   bool deny = false;
-  // Words of OperationWords().
+  // The names of operations, from OperationWords().
   std::vector<std::string> operations = {};
-  // The short forms, which stand for several operations.
+  // The flags --producer, --consumer and --admin. Each flag stands for several operations.
   bool producer = false;
   bool consumer = false;
   bool admin = false;

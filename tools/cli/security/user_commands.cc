@@ -7,7 +7,6 @@
 #include <string>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "client/admin/security_requests.h"
 #include "client/config/secret_file.h"
@@ -49,12 +48,11 @@ absl::Status CheckUser(AdminSession& session, const std::string& name, bool is_n
                                   [&](const v1::User& user) { return user.name() == name; });
   if (exists != is_new) return absl::OkStatus();
   if (exists) {
-    return MakeError(v1::DUPLICATE_RESOURCE,
-                     absl::StrCat("user ", name,
-                                  " exists already; 'conclave user passwd' changes its password"));
+    return MakeError(v1::DUPLICATE_RESOURCE, "user ", name,
+                     " exists already; 'conclave user passwd' changes its password");
   }
-  return MakeError(v1::RESOURCE_NOT_FOUND,
-                   absl::StrCat("there is no user ", name, "; 'conclave user add' creates one"));
+  return MakeError(v1::RESOURCE_NOT_FOUND, "there is no user ", name,
+                   "; 'conclave user add' creates one");
 }
 
 absl::StatusOr<std::string> NewPasswordOf(const UserArguments& arguments) {

@@ -8,7 +8,8 @@
 
 namespace conclave::tools {
 
-// Accepts the name of a user, without "User:". ACLs also know the names "*" and "ANONYMOUS".
+// Accepts the name of a user, without "User:". With `is_for_acls`, also accepts "*" and
+// "ANONYMOUS".
 inline ValueCheck UserName(bool is_for_acls = false) {
   return {[is_for_acls](const std::string& text) -> std::string {
     if (text.starts_with(kUserPrefix)) return "write the name without \"User:\"";
@@ -21,7 +22,7 @@ inline ValueCheck UserName(bool is_for_acls = false) {
   }};
 }
 
-// Accepts the name of a role or of a group of tokens, without "Role:" or "Group:".
+// Accepts the name of a role or of a group in an OIDC token, without "Role:" or "Group:".
 inline ValueCheck RoleOrGroupName() {
   return {[](const std::string& text) -> std::string {
     if (text.starts_with(kRolePrefix) || text.starts_with(kTokenGroupPrefix))

@@ -5,7 +5,6 @@
 #include <optional>
 #include <utility>
 
-#include "absl/strings/str_cat.h"
 #include "client/config/client_config.h"
 #include "client/config/credentials.h"
 #include "common/base/error/error.h"
@@ -46,10 +45,9 @@ absl::StatusOr<Addresses> LocalAddresses(const Globals& globals) {
   if (!cluster.ok()) return cluster.status();
   const std::vector<const LocalNode*> running = cluster->Running();
   if (running.empty()) {
-    return MakeError(v1::NETWORK_EXCEPTION,
-                     absl::StrCat("the local cluster in ./", kLocalDir,
-                                  " is stopped; start it with 'conclave cluster start', or choose "
-                                  "another cluster with --bootstrap"));
+    return MakeError(v1::NETWORK_EXCEPTION, "the local cluster in ./", kLocalDir,
+                     " is stopped; start it with 'conclave cluster start', or choose "
+                     "another cluster with --bootstrap");
   }
   // A node of another cluster may listen on the port of a node that is just starting.
   ASSIGN_OR_RETURN(const auto login, LoginForNodes(globals, *cluster));

@@ -14,7 +14,7 @@ namespace conclave::tools {
 
 class LocalCluster;
 
-// The cluster that a command uses, and its login there.
+// The cluster that a command uses, and the credentials for that cluster.
 struct ClusterAccess {
   std::vector<std::string> bootstrap;
   ClientSecurity security;
@@ -34,15 +34,16 @@ struct ClusterAccess {
 // credentials are malformed; NETWORK_EXCEPTION if the local cluster is stopped;
 // INCONSISTENT_CLUSTER_ID if another cluster uses its addresses.
 absl::StatusOr<ClusterAccess> FindCluster(const Globals& globals);
-// Like FindCluster(), but returns only the addresses, the use of TLS and the authority. It does not
-// read the files of a login.
+// Finds the cluster of a command like FindCluster(), but returns only the addresses, the TLS
+// setting and the CA certificate. It does not read credential files.
 absl::StatusOr<client::ClientConfig> FindClusterWithoutLogin(const Globals& globals);
 
 // Reports an error of FindCluster() and returns the exit code for it.
 int ReportNoCluster(const absl::Status& status);
 
-// Returns the login with which 'conclave cluster' checks the nodes of a local cluster: the
-// administrator's certificate if the cluster has one, otherwise as for FindCluster().
+// Returns the credentials with which 'conclave cluster' checks the nodes of a local cluster. It
+// prefers the cluster's administrator certificate, and otherwise chooses credentials like
+// FindCluster().
 absl::StatusOr<ClientSecurity> LoginForNodes(const Globals& globals, const LocalCluster& cluster);
 
 }  // namespace conclave::tools

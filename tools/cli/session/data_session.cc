@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <chrono>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/random/entropy.h"
 
@@ -16,10 +15,8 @@ absl::StatusOr<std::vector<PartitionIndex>> ChoosePartitions(const std::string& 
   std::vector<PartitionIndex> chosen;
   for (const int32_t partition : named) {
     if (static_cast<size_t>(partition) >= all.size()) {
-      return MakeError(
-          v1::INVALID_PARTITIONS,
-          absl::StrCat("topic \"", topic, "\" has ", all.size(),
-                       " partitions, numbered from 0; there is no partition ", partition));
+      return MakeError(v1::INVALID_PARTITIONS, "topic \"", topic, "\" has ", all.size(),
+                       " partitions, numbered from 0; there is no partition ", partition);
     }
     chosen.push_back(PartitionIndex(partition));
   }

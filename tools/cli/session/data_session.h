@@ -54,16 +54,18 @@ class DataSession {
   Executor& executor() { return executor_; }
   Transport& transport() { return *transport_; }
 
-  // Each of these methods may be called once. They set the bootstrap addresses in `options`.
+  // The Make methods create the session's clients. Each method may be called once. They set the
+  // bootstrap addresses in `options`.
   client::Producer& MakeProducer(client::ProducerOptions options);
-  // Send() then uses this producer.
+  // Creates a transactional producer, which later calls of Send() use.
   client::TransactionalProducer& MakeTransactionalProducer(client::TransactionOptions options);
   client::Consumer& MakeConsumer(
       client::ResetPolicy reset,
       Duration metadata_max_age = client::ConsumerOptions().metadata_max_age,
       bool read_committed = true, const std::string& rack = "");
   client::GroupConsumer& MakeGroupConsumer(client::GroupConsumerOptions options);
-  // MakeConsumer() must have been called. Use the consumer only on the executor.
+  // Returns the consumer. MakeConsumer() must have been called. Use the consumer only on the
+  // executor.
   client::Consumer& consumer() { return *consumer_; }
 
   // Runs `task` on the executor, where consumers must be used, and returns its result.
@@ -93,7 +95,7 @@ class DataSession {
 
   // --- Producer
 
-  // MakeProducer() must have been called.
+  // Returns the producer. MakeProducer() must have been called.
   client::Producer& producer() { return *producer_; }
   // Sends a record. If the producer's buffer is full, waits for free space first. Returns NOT_READY
   // if `gives_up` ended this wait; the record was not sent then. The buffer counts as full at
@@ -132,7 +134,8 @@ class DataSession {
   absl::StatusOr<std::vector<client::OffsetAnswer>> ListOffsets(
       const std::string& topic, const std::vector<PartitionIndex>& of, v1::OffsetSpec spec,
       int64_t timestamp_ms = 0);
-  // Looks up the partitions of a topic and calls ChoosePartitions().
+  // Returns the partitions in `named`, or all partitions of the topic if `named` is empty. Fails if
+  // a named partition does not exist.
   absl::StatusOr<std::vector<PartitionIndex>> Chosen(const std::string& topic,
                                                      const std::vector<int32_t>& named);
   client::Consumer::PollResult Poll(size_t max_records, Duration wait);

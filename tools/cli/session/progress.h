@@ -20,8 +20,8 @@ class Progress {
   // Returns one line that fits into the terminal. Called on a separate thread.
   using Text = std::function<std::string()>;
 
-  // `beside`: a file descriptor whose text the line would disturb if it is a terminal, such as
-  // typed input or printed records; -1 for none.
+  // `beside` is the file descriptor of the command's input or output, or -1. If it is a terminal,
+  // no progress is shown, so that the progress does not mix with typed input or printed records.
   Progress(int beside, Text text);
   ~Progress();
   Progress(const Progress&) = delete;

@@ -8,8 +8,8 @@
 
 namespace conclave::tools {
 
-// Like Report(), for an error about a topic that the user named. If the topic does not exist but
-// one with a similar name does, suggests that one.
+// Prints an error about a topic, and returns the exit code. If the topic does not exist, suggests
+// an existing topic with a similar name.
 int ReportTopicError(const Globals& globals, const std::string& topic, const absl::Status& status);
 
 }  // namespace conclave::tools

@@ -1,7 +1,6 @@
 #include <iostream>
 #include <memory>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/fs/posix_file_system.h"
 #include "common/base/random/entropy.h"
@@ -45,10 +44,8 @@ absl::StatusOr<FormatRequest> FormatRequestOf(FileSystem& fs, const FormatArgume
                                 arguments.allow_shared_disk);
   const auto cluster_id = ClusterId::Parse(arguments.cluster_id);
   if (!cluster_id || cluster_id->IsNone()) {
-    return MakeError(
-        v1::INVALID_REQUEST,
-        absl::StrCat("\"", arguments.cluster_id,
-                     "\" is not a cluster id; 'conclave storage random-id' generates one"));
+    return MakeError(v1::INVALID_REQUEST, "\"", arguments.cluster_id,
+                     "\" is not a cluster id; 'conclave storage random-id' generates one");
   }
   FormatRequest request;
   request.directory = arguments.directory;
@@ -74,9 +71,8 @@ int Info(const Globals& globals, const std::string& directory) {
   PosixFileSystem fs;
   const auto identity = ReadIdentity(fs, directory);
   if (absl::IsNotFound(identity.status())) {
-    return Report(
-        MakeError(v1::INVALID_REQUEST,
-                  absl::StrCat(directory, " is not formatted: it has no ", kIdentityFileName)));
+    return Report(MakeError(v1::INVALID_REQUEST, directory, " is not formatted: it has no ",
+                            kIdentityFileName));
   }
   if (!identity.ok()) return Report(identity.status());
   Show(globals, directory, *identity);

@@ -12,8 +12,8 @@
 
 namespace conclave::tools {
 
-// Finds the logs that brokers have described, without future replicas. The answers must outlive the
-// object.
+// An index of the log descriptions in the brokers' answers. It leaves out future replicas, which
+// are the targets of moves between directories. The answers must outlive the object.
 class DescribedLogs {
  public:
   explicit DescribedLogs(const client::BrokerAnswers& answers);
@@ -24,7 +24,7 @@ class DescribedLogs {
                                           const v1::PartitionDescription& partition) const;
 
  private:
-  // By broker id, topic id and partition.
+  // The log descriptions by broker id, topic id and partition.
   std::map<std::tuple<int32_t, std::string, int32_t>, const v1::LogDescription*> logs_;
 };
 

@@ -6,7 +6,7 @@
 namespace conclave::tools {
 
 // Elects the preferred leaders of all topics. Prints the partitions whose leader changed or could
-// not be elected, and then their numbers. Returns the exit code.
+// not be elected, and then the totals. Returns the exit code.
 int ElectAllPreferredLeaders(const Globals& globals);
 
 }  // namespace conclave::tools

@@ -20,7 +20,7 @@ class ElectionResults {
   int failed() const { return failed_; }
 
   Json ToJson() const;
-  // Prints a table of the partitions and a line with the numbers.
+  // Prints a table of the partitions and a line with the totals.
   void Print() const;
 
  private:

@@ -7,8 +7,8 @@
 
 namespace conclave::tools {
 
-// Selects partitions by their health. Without a condition it selects all partitions; with both, it
-// selects partitions that meet one of them.
+// Selects partitions by their health. If no flag is set, it selects all partitions. If both flags
+// are set, a partition must match at least one.
 struct PartitionFilter {
   // Partitions without a leader.
   bool offline = false;
@@ -17,7 +17,7 @@ struct PartitionFilter {
 
   bool SelectsAll() const { return !offline && !under_replicated; }
   bool Selects(const v1::PartitionDescription& partition) const;
-  // Removes the other partitions from the topic.
+  // Removes the partitions that the filter does not select from `topic`.
   void Apply(v1::TopicDescription& topic) const;
   // Returns the condition as an adjective, such as "offline". Must not be called if the filter
   // selects all partitions.

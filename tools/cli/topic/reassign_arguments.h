@@ -30,7 +30,7 @@ struct ReassignArguments {
   bool ChoosesBrokers() const { return replicas > 0 || !to.empty() || !without.empty(); }
   // Returns what is wrong with the arguments, or an empty text.
   std::string Problem() const;
-  // Returns the request for one topic. The arguments must have no problem.
+  // Returns the request for one topic. Call it only if Problem() returns an empty text.
   v1::ReassignPartitionsRequest RequestFor(const std::string& topic, int timeout_seconds) const;
 };
 

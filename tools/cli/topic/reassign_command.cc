@@ -6,7 +6,6 @@
 #include <string>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "tools/cli/balance/rate.h"
@@ -51,11 +50,10 @@ absl::Status CheckNoReplicaIsDropped(AdminSession& session, const ReassignArgume
   for (const v1::PartitionReassignment& partition : planned.partitions()) {
     const int present = replicas[partition.partition()];
     if (partition.brokers_size() >= present) continue;
-    return MakeError(
-        v1::POLICY_VIOLATION,
-        absl::StrCat("--to names the brokers of all replicas, so partition ", partition.partition(),
-                     " of topic \"", topic, "\" would keep ", arguments.to.size(), " of its ",
-                     present, " replicas. If you want that, add --replicas ", arguments.to.size()));
+    return MakeError(v1::POLICY_VIOLATION, "--to names the brokers of all replicas, so partition ",
+                     partition.partition(), " of topic \"", topic, "\" would keep ",
+                     arguments.to.size(), " of its ", present,
+                     " replicas. If you want that, add --replicas ", arguments.to.size());
   }
   return absl::OkStatus();
 }

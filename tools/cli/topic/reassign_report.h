@@ -28,7 +28,7 @@ class ReassignReport {
   std::string Effect() const;
 
   const ReassignArguments& arguments_;
-  // Each partition has the name of its topic.
+  // Each pair has a topic name and the result for one partition of that topic.
   std::vector<std::pair<std::string, v1::PartitionReassignment>> partitions_;
 };
 

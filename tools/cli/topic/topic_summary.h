@@ -20,9 +20,10 @@ class TopicSummary {
   // Returns "ok", or the most severe problem with the number of partitions that have it, such as "2
   // offline".
   std::string HealthText() const;
-  // Return the sums over the leaders' logs. The text begins with ">=" if some leaders did not
-  // describe their logs, and is "-" if none did. RecordsCell() of a compacted topic begins with
-  // "<=", or with "~" if some leaders are missing, too.
+  // These functions return the topic's size and record count as table cells, summed over the
+  // leaders' logs. The text begins with ">=" if some leaders did not describe their logs, and is
+  // "-" if none did. RecordsCell() of a compacted topic begins with "<=", or with "~" if some
+  // leaders are missing, too.
   std::string SizeCell() const;
   std::string RecordsCell() const;
 
@@ -39,7 +40,7 @@ class TopicSummary {
   std::map<v1::HealthProblem, int> problems_;
   uint64_t size_bytes_ = 0;
   int64_t records_ = 0;
-  // The number of partitions that the sums do not include.
+  // The number of partitions whose leader reported no log. `size_bytes_` and `records_` omit them.
   int unknown_ = 0;
 };
 

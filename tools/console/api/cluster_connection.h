@@ -21,7 +21,7 @@
 
 namespace conclave::tools::console {
 
-// The page asks again soon, so a read must not keep it waiting for long.
+// Reads have a short timeout, because the web page polls and soon repeats a failed read.
 inline constexpr Duration kReadTimeout = Duration::Seconds(4);
 inline constexpr Duration kReadAttemptTimeout = Duration::Seconds(2);
 inline constexpr Duration kChangeTimeout = Duration::Seconds(20);
@@ -41,7 +41,8 @@ class ClusterConnection {
 
   // OK, or the reason why the credentials cannot be used.
   const absl::Status& status() const { return runtime_.status(); }
-  // Keep the pointer until the client has called its callback.
+  // reader() returns the admin client for reads, and changer() returns the admin client for
+  // changes, with a longer timeout. Keep the pointer until the client has called its callback.
   std::shared_ptr<client::AdminClient> reader();
   std::shared_ptr<client::AdminClient> changer();
   TimestampCache& timestamps() { return timestamps_; }
@@ -50,11 +51,12 @@ class ClusterConnection {
 
   // Returns the active brokers and these topics, as one broker knows them.
   absl::StatusOr<Metadata> MetadataOf(const std::vector<std::string>& topics);
-  // The same for all topics. It fetches them only if the metadata has changed since the last call.
+  // Returns the active brokers and all topics. It fetches them only if the metadata has changed
+  // since the last call.
   absl::StatusOr<Metadata> AllMetadata();
 
-  // Asks all active brokers about themselves. After a denial, it repeats the denial until the
-  // metadata changes, so that a page does not fill the audit log.
+  // Asks all active brokers about themselves. An authorization error is cached until the metadata
+  // changes, so that a polling web page does not fill the audit log.
   absl::StatusOr<ByBroker<absl::StatusOr<v1::DescribeBrokerResponse>>> DescribeBrokers(
       const v1::GetMetadataResponse& metadata, const v1::DescribeBrokerRequest& request);
 
@@ -64,8 +66,9 @@ class ClusterConnection {
     return runtime_.Await<absl::StatusOr<Response>>(std::move(start));
   }
 
-  // Like Await(), but calls start(client, done) with a new client, such as a GroupAdmin. The client
-  // lives only for this call, so that the connection does not grow with the names that it has seen.
+  // Creates a client, such as a GroupAdmin, calls start(client, done), and returns the argument of
+  // `done`. The client lives only for this call, so that its cached state for group or topic names
+  // does not accumulate.
   template <class Client, class Response, class Options, class Start>
   absl::StatusOr<Response> AwaitNew(Options options, Start start) {
     options.bootstrap = clients()->addresses;
@@ -79,8 +82,8 @@ class ClusterConnection {
     return response;
   }
 
-  // Sends all requests at the same time, each once. A broker that is not in `metadata` gets an
-  // error.
+  // Sends each request to its broker, in parallel and without retries. A broker that is not in
+  // `metadata` gets an error.
   template <class Request, class Response>
   ByBroker<absl::StatusOr<Response>> CallBrokers(const v1::GetMetadataResponse& metadata,
                                                  const Method<Request, Response>& method,
@@ -97,7 +100,7 @@ class ClusterConnection {
   }
 
  private:
-  // The clients for one list of addresses.
+  // The admin clients that share one list of bootstrap addresses.
   struct Clients {
     Clients(std::vector<std::string> known_addresses, client::ClientRuntime& runtime);
 
@@ -116,7 +119,8 @@ class ClusterConnection {
 
   client::ClientConfig WithBrowserAddress(client::ClientConfig config);
 
-  // The threads of the runtime read the address, so it must be destroyed after them.
+  // The threads of `runtime_` read `browser_address_`, so the address and its mutex must be
+  // destroyed after `runtime_`.
   Mutex address_mutex_;
   std::string browser_address_ ABSL_GUARDED_BY(address_mutex_);
   client::ClientRuntime runtime_;

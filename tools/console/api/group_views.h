@@ -13,8 +13,8 @@ namespace conclave::tools::console {
 absl::StatusOr<v1::console::GroupSummaries> ListGroupSummaries(ClusterConnection& cluster,
                                                                const v1::console::Empty& request);
 
-// Looks up the lag in time for the 1,000 partitions with the greatest lag, because each lookup
-// reads from the disk.
+// Returns the details and the lag of one group. Looks up the time lag only for the 1,000 partitions
+// with the greatest offset lag, because each lookup reads from the disk.
 absl::StatusOr<v1::console::GroupDetails> GetGroupDetails(ClusterConnection& cluster,
                                                           const v1::console::GroupRequest& request);
 

@@ -5,7 +5,6 @@
 #include <set>
 #include <thread>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/error/status_macros.h"
 #include "common/network/rpc/fetch_payloads.h"
 
@@ -19,8 +18,8 @@ absl::StatusOr<int32_t> LeaderFinder::Find(const std::string& topic, int32_t par
   const auto found = topics_.find(topic);
   if (found != topics_.end()) RETURN_IF_ERROR(StatusFromError(found->second->error()));
   if (found == topics_.end() || partition < 0 || partition >= found->second->partitions_size()) {
-    return MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION,
-                     absl::StrCat("topic \"", topic, "\" has no partition ", partition));
+    return MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION, "topic \"", topic, "\" has no partition ",
+                     partition);
   }
   return found->second->partitions(partition).leader();
 }

@@ -18,17 +18,17 @@ class LeaderFinder {
  public:
   explicit LeaderFinder(const v1::GetMetadataResponse& metadata);
 
-  // Returns the id of the broker, or -1 if there is no leader. Returns the error of the topic, or
-  // UNKNOWN_TOPIC_OR_PARTITION, if the metadata lacks the partition.
+  // Returns the broker id of the partition's leader, or -1 if there is no leader. Returns the error
+  // of the topic, or UNKNOWN_TOPIC_OR_PARTITION, if the metadata lacks the partition.
   absl::StatusOr<int32_t> Find(const std::string& topic, int32_t partition) const;
 
  private:
   std::map<std::string, const v1::TopicMetadata*> topics_;
 };
 
-// Splits a ListOffsetsRequest or a FetchRequest, and sends each leader its part once. The response
-// has a result for each partition of the request, in the same order. All failures are errors in
-// these results.
+// Splits a ListOffsetsRequest or a FetchRequest by partition leader, and sends one request to each
+// leader, without retries. The response has a result for each partition of the request, in the same
+// order. All failures are errors in these results.
 template <class Request, class Response>
 Response CallLeaders(ClusterConnection& cluster, const v1::GetMetadataResponse& metadata,
                      const Method<Request, Response>& method, Request request) {
@@ -63,15 +63,15 @@ Response CallLeaders(ClusterConnection& cluster, const v1::GetMetadataResponse& 
   return response;
 }
 
-// Returns the bounds of all partitions of these topics, which `metadata` must contain. The results
-// are in the order of the topics and their partitions.
+// Returns the start and end offsets of all partitions of these topics, which `metadata` must
+// contain. The results are in the order of the topics and their partitions.
 v1::ListOffsetsResponse ListLogBounds(ClusterConnection& cluster,
                                       const v1::GetMetadataResponse& metadata,
                                       const std::vector<const v1::TopicMetadata*>& topics,
                                       bool with_markers);
 
-// Answers a request for partitions of any leaders. It retries for a second after a change of
-// leader.
+// Lists the offsets of partitions that may have different leaders. It retries for a second after a
+// change of leader.
 absl::StatusOr<v1::ListOffsetsResponse> ListOffsets(ClusterConnection& cluster,
                                                     const v1::ListOffsetsRequest& request);
 

@@ -5,7 +5,6 @@
 
 #include <algorithm>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/bytes/utf8.h"
 #include "common/base/error/error.h"
 #include "common/base/protobuf/printing.h"
@@ -35,10 +34,8 @@ absl::Status ParseJson(const std::string& json, google::protobuf::Message& messa
   }
   if (IsValidUtf8(json) && google::protobuf::util::JsonStringToMessage(json, &message).ok())
     return absl::OkStatus();
-  return MakeError(
-      v1::INVALID_REQUEST,
-      absl::StrCat("the request is no valid ", message.GetTypeName(),
-                   " in JSON; a number may be too large, or the page may need a reload"));
+  return MakeError(v1::INVALID_REQUEST, "the request is no valid ", message.GetTypeName(),
+                   " in JSON; a number may be too large, or the page may need a reload");
 }
 
 }  // namespace conclave::tools::console

@@ -12,16 +12,16 @@ class Message;
 
 namespace conclave::tools::console {
 
-// Returns protobuf's JSON. It also has the fields with default values, so that the page need not
-// know the defaults.
+// Converts `message` to protobuf's standard JSON. The result includes the fields with default
+// values, so that the page need not know the defaults.
 std::string ToJson(const google::protobuf::Message& message);
 
-// Returns an upper limit for the number of values in the JSON text, without parsing it. An object
-// counts as five. The memory for a request and its response grows with this number.
+// Returns an upper limit for the number of values in the JSON text, without parsing it. Each JSON
+// object counts as five values. The memory for a request and its response grows with this number.
 size_t CountValuesAtMost(const std::string& json);
 
-// Returns INVALID_REQUEST if `json` is not such a message, or has too many values. The error never
-// quotes the input, which may contain a password.
+// Parses `json` into `message`. Returns INVALID_REQUEST if the JSON does not match the message
+// type, or has too many values. The error never quotes the input, which may contain a password.
 absl::Status ParseJson(const std::string& json, google::protobuf::Message& message);
 
 }  // namespace conclave::tools::console

@@ -13,7 +13,8 @@
 
 namespace conclave::tools::console {
 
-// Applies the fetched batches of one step of a search to its ranges; see ReadRecordsRequest.
+// Scans fetched batches for matching records. One object serves one step of a search, which is one
+// request with several offset ranges; see ReadRecordsRequest.
 //
 // A broker can only read forward. A backward step therefore fetches a window at the end of the
 // range. If the fetch does not reach that end, the step finds nothing and makes the window smaller.
@@ -22,15 +23,15 @@ namespace conclave::tools::console {
 // thread-safe.
 class RangeScanner {
  public:
-  // The limit for the decompressed size of one batch. A step also opens no further batch once it
-  // has decompressed this much.
+  // The limit for the decompressed size of one batch. A search request also stops reading batches
+  // once it has decompressed this many bytes in total.
   static constexpr size_t kMaxUnpackedBytesOfStep = size_t{64} << 20;
 
-  // A step begins no further record this long after its first one, so that slow records or a slow
-  // registry do not block the searches of other users.
+  // A search request stops decoding records this long after its first record, so that slow records
+  // or a slow registry do not block the searches of other users.
   static constexpr Duration kDecodingTimeOfStep = Duration::Seconds(2);
 
-  // `decoder` is nullptr without a schema registry.
+  // `decoder` decodes records that have a schema id. It is nullptr without a schema registry.
   RangeScanner(const v1::console::ReadRecordsRequest& request, schemas::RecordDecoder* decoder,
                const Clock& clock);
 
@@ -38,7 +39,8 @@ class RangeScanner {
   int64_t FetchOffset(const v1::console::OffsetRange& range) const;
   int32_t FetchBytes() const;
 
-  // `batches` and `next_offset` are the broker's answer to that fetch. Any bytes are safe.
+  // Returns the records of `range` that match the search. `batches` and `next_offset` are the
+  // broker's answer to a fetch at FetchOffset(). Malformed batches are handled safely.
   v1::console::RangeResult Scan(const v1::console::OffsetRange& range, const Buffer& batches,
                                 int64_t next_offset);
 

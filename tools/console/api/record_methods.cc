@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "absl/strings/str_cat.h"
 #include "client/producer/producer.h"
 #include "common/base/clock/system_clock.h"
 #include "common/base/error/error.h"
@@ -119,10 +118,8 @@ absl::StatusOr<v1::console::SendRecordResponse> SendRecord(
                          if (!accepted.ok()) (*finish)(accepted);
                        }));
   if (delivery.outcome_unknown()) {
-    return MakeError(
-        ErrorCodeOf(delivery.status),
-        absl::StrCat(delivery.status.message(),
-                     ". Search for the record before you send it again, because it may be stored"));
+    return MakeError(ErrorCodeOf(delivery.status), delivery.status.message(),
+                     ". Search for the record before you send it again, because it may be stored");
   }
   RETURN_IF_ERROR(delivery.status);
   v1::console::SendRecordResponse response;

@@ -8,14 +8,15 @@
 
 namespace conclave::tools::console {
 
-// Takes one step of a search; see console.proto. Returns INVALID_REQUEST if the request exceeds a
-// limit. `decoder` may be nullptr. Concurrent calls may share it, because they take turns.
+// Fetches the next records of a search from the given offset ranges; see console.proto. Returns
+// INVALID_REQUEST if the request exceeds a limit. `decoder` may be nullptr. Concurrent calls may
+// share the decoder, because a mutex serializes its use.
 absl::StatusOr<v1::console::ReadRecordsResponse> ReadRecords(
     ClusterConnection& cluster, schemas::RecordDecoder* decoder,
     const v1::console::ReadRecordsRequest& request);
 
-// Returns after all in-sync replicas have stored the record. An error says whether the record may
-// be stored nevertheless.
+// Produces one record. Returns after all in-sync replicas have stored the record. An error says
+// whether the record may be stored nevertheless.
 absl::StatusOr<v1::console::SendRecordResponse> SendRecord(
     ClusterConnection& cluster, const v1::console::SendRecordRequest& request);
 

@@ -15,15 +15,16 @@ struct RecordPosition {
   std::string topic_id;
   int32_t partition = 0;
   int64_t offset = 0;
-  // FindRecordTimes() sets it, unless the leader does not answer.
+  // The timestamp of the record at this position. FindRecordTimes() sets it, unless the leader does
+  // not answer.
   std::optional<int64_t> timestamp_ms = std::nullopt;
 };
 
 // Finds the timestamp of the first record at or after each position.
 //
-// The timestamp of the record's batch is cheap to find, and is usually close enough. Only for an
-// old batch that begins before the position does the function fetch the record, if the user may
-// read it.
+// The timestamp of the record's batch is cheap to find, and is usually close enough. The function
+// fetches the record itself only if its batch is old and begins before the position. That fetch
+// needs the user's permission to read the topic.
 void FindRecordTimes(ClusterConnection& cluster, const v1::GetMetadataResponse& metadata,
                      int64_t now_ms, std::vector<RecordPosition>& positions);
 

@@ -12,8 +12,8 @@
 
 namespace conclave::tools::console {
 
-// Remembers the timestamps of records, so that watching a stopped group reads from no disk. It
-// forgets everything when it is full. Thread-safe.
+// Remembers the timestamps of records, so that polling the lag of a stopped consumer group causes
+// no repeated disk reads. It forgets everything when it is full. Thread-safe.
 class TimestampCache {
  public:
   static constexpr size_t kMaxEntries = 4096;

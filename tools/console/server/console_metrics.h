@@ -15,8 +15,8 @@
 
 namespace conclave::tools::console {
 
-// Counts what the console does, for /metrics. Visitors cannot choose a label, so they cannot add
-// series. Thread-safe.
+// Counts what the console does, for /metrics. No label value comes from user input, so the number
+// of time series is bounded. Thread-safe.
 class ConsoleMetrics {
  public:
   // Returns the definitions of the metrics, for docs/metrics.md.
@@ -24,7 +24,7 @@ class ConsoleMetrics {
 
   ConsoleMetrics();
 
-  // `method` must be a name in ApiMethods().
+  // Counts one API call with its duration and result. `method` must be a name in ApiMethods().
   void CountCall(const std::string& method, Duration duration, const absl::Status& outcome);
   void CountFailedLogin() { ++failed_logins_; }
   void CountRefusedRequest() { ++refused_requests_; }
@@ -32,7 +32,7 @@ class ConsoleMetrics {
   void AddTo(MetricSamples& samples, size_t sessions) const;
 
  private:
-  // The keys do not change after the constructor.
+  // The statistics of each API method, by name. The keys do not change after the constructor.
   std::map<std::string, MethodStatistics> calls_;
   std::atomic<uint64_t> failed_logins_ = 0;
   std::atomic<uint64_t> refused_requests_ = 0;

@@ -40,18 +40,15 @@ absl::Status CheckProtection(const ConsoleOptions& options) {
   if (!IsBeyondLoopback(options.listen)) return absl::OkStatus();
   const std::string address = ToString(options.listen);
   if (!options.cluster.UsesTls()) {
-    return MakeError(
-        v1::INVALID_CONFIG,
-        absl::StrCat("other machines could reach the console at ", address,
+    return MakeError(v1::INVALID_CONFIG, "other machines could reach the console at ", address,
                      ", so its users must log in, but no credentials file sets TLS for the "
                      "cluster. Give the cluster's ca.file with --client-config. For a cluster "
-                     "without logins, listen on 127.0.0.1 and use an SSH tunnel"));
+                     "without logins, listen on 127.0.0.1 and use an SSH tunnel");
   }
   if (options.tls_dir.empty()) {
-    return MakeError(v1::INVALID_CONFIG,
-                     absl::StrCat("other machines could reach the console at ", address,
-                                  ", so it needs TLS. Give a directory with tls.crt and tls.key "
-                                  "with --tls-dir, or listen on 127.0.0.1"));
+    return MakeError(v1::INVALID_CONFIG, "other machines could reach the console at ", address,
+                     ", so it needs TLS. Give a directory with tls.crt and tls.key "
+                     "with --tls-dir, or listen on 127.0.0.1");
   }
   return absl::OkStatus();
 }

@@ -29,13 +29,15 @@ struct ConsoleOptions {
   // Further names under which browsers reach the console.
   std::vector<std::string> host_names = {};
   bool is_read_only = false;
-  // The addresses of the cluster, and its authority. If it uses TLS, each user must log in.
+  // The addresses of the cluster, and its CA certificate. If the cluster uses TLS, each user must
+  // log in.
   client::ClientConfig cluster = {};
-  // The URL of the schema registry, and the decoder that uses it. Without one, both are empty.
+  // The URL of the schema registry, and the decoder that uses it. Without a registry, both are
+  // empty.
   std::string schema_registry = {};
   std::shared_ptr<schemas::RecordDecoder> decoder = {};
   SignOnOptions sign_on = {};
-  // The canonical IP addresses of the proxies whose header X-Forwarded-For counts.
+  // The canonical IP addresses of the proxies whose header X-Forwarded-For is trusted.
   std::vector<std::string> trusted_proxies = {};
 };
 
@@ -43,13 +45,13 @@ struct ConsoleOptions {
 // cluster with the login of the browser's user. docs/decisions/0058-console.md has the reasons.
 class ConsoleServer {
  public:
-  // Returns INVALID_CONFIG if it cannot listen, or if it would listen beyond loopback without TLS
-  // and logins. The cluster need not be reachable.
+  // Starts the server. Returns INVALID_CONFIG if it cannot listen, or if it would listen beyond
+  // loopback without TLS and logins. The cluster need not be reachable.
   static absl::StatusOr<std::unique_ptr<ConsoleServer>> Start(ConsoleOptions options);
   // Waits for the running requests, which end at their timeouts at the latest.
   ~ConsoleServer();
 
-  // Such as "http://127.0.0.1:7500".
+  // Returns the console's URL, such as "http://127.0.0.1:7500".
   std::string url() const;
   // Removes expired sessions and loads new certificates. Call it every few seconds.
   void Maintain();
@@ -73,7 +75,8 @@ class ConsoleServer {
   HttpResponse NewSessionResponse(const HttpRequest& request, const Session& session) const;
   std::string AddressOf(const HttpRequest& request) const;
   HttpResponse AnswerCall(const HttpRequest& request, const Session& session);
-  // `session` is nullptr before the login.
+  // Returns the login state and the console's settings as JSON for the web page. `session` is
+  // nullptr before the login.
   std::string StateJson(const Session* session, bool with_proof) const;
 
   const ConsoleOptions options_;
@@ -85,16 +88,20 @@ class ConsoleServer {
   LoginLimit login_limit_;
   LoginLimit sign_on_limit_;
   ConsoleMetrics metrics_;
-  // It is nullptr if the console has no single sign-on.
+  // Handles logins through the OIDC provider; nullptr if single sign-on is not configured.
   std::unique_ptr<SingleSignOn> sign_on_;
-  // The session of everybody if the cluster has no logins. Otherwise it is nullptr.
+  // The session that all browsers share if the cluster has no authentication. Otherwise it is
+  // nullptr.
   std::shared_ptr<const Session> shared_session_;
-  // Logins have their own limits, so that strangers cannot use up the threads of users.
+  // The threads for login requests. They are separate, so that unauthenticated clients cannot use
+  // up the threads of logged-in users.
   RequestThreads logins_{32, 4};
-  // An OIDC provider that hangs must not delay logins with passwords.
+  // Single sign-on has its own threads, so that a hanging OIDC provider does not delay logins with
+  // passwords.
   RequestThreads sign_ons_{32, 4};
   RequestThreads calls_{256, 48};
-  // A request with thousands of items needs much memory.
+  // The threads for large API requests. Only a few may run at once, because a request with
+  // thousands of items needs much memory.
   RequestThreads large_calls_{6, 3};
   std::unique_ptr<HttpServer> http_;
 };

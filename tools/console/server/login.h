@@ -13,9 +13,9 @@ namespace conclave::tools::console {
 class ClusterConnection;
 
 // Connects to the cluster with a user's login, and returns the connection if the cluster accepts
-// it. `cluster` has the addresses and the authority. A login in it is never used.
+// it. `cluster` has the addresses and the CA certificate. Credentials in `cluster` are never used.
 //
-// With `needs_proof`, the login also fails if a broker serves clients without a login. Up to
+// With `needs_proof`, the login also fails if a broker accepts unauthenticated clients. Up to
 // version 0.2.0, such a broker does not enforce the permissions of the console's users.
 absl::StatusOr<std::shared_ptr<ClusterConnection>> LogIn(const client::ClientConfig& cluster,
                                                          const v1::console::LoginRequest& login,

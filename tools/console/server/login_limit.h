@@ -10,14 +10,15 @@
 
 namespace conclave::tools::console {
 
-// Limits the wrong logins of each user from each address. The brokers have such a limit, too, but
-// they see only the console's address. Without this lower limit, one stranger could use up theirs,
-// and so keep a user out. Thread-safe.
+// Limits the failed logins of each user from each address. The brokers have such a limit, too, but
+// they see only the console's address. Without this lower limit, one attacker could reach the
+// brokers' limit and lock a user out of the console. Thread-safe.
 class LoginLimit {
  public:
-  // Counts an attempt as a failure, or returns OVERLOADED if there were too many.
+  // Counts a login attempt as failed in advance, until Forgive() is called. Returns OVERLOADED if
+  // the user has too many failed logins from `host`.
   absl::Status BeginAttempt(const std::string& host, const std::string& user, MonotonicTime now);
-  // Call it after an attempt that has not failed because of its password.
+  // Undoes the failure that BeginAttempt() has counted. Call it unless the password was wrong.
   void Forgive(const std::string& host, const std::string& user, MonotonicTime now);
 
  private:

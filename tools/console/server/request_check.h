@@ -10,8 +10,8 @@
 
 namespace conclave::tools::console {
 
-// Refuses requests that another web site has made a browser send. Errors are POLICY_VIOLATION.
-// Thread-safe.
+// Protects against cross-site request forgery (CSRF) and DNS rebinding. Errors are
+// POLICY_VIOLATION. Thread-safe.
 class RequestCheck {
  public:
   // Returns true if the console's certificate is valid for a host.

@@ -15,12 +15,13 @@ namespace conclave::tools::console {
 // other one. Thread-safe.
 class RequestThreads {
  public:
-  // The limits for the requests that run at the same time.
+  // At most `max_total` requests run at the same time, and at most `max_of_client` for one client.
   RequestThreads(size_t max_total, size_t max_of_client)
       : max_total_(max_total), max_of_client_(max_of_client) {}
   ~RequestThreads() { Stop(); }
 
-  // Returns false without running the task if a limit is reached, or after Stop().
+  // Runs `task` on a new thread. Returns false without running it if the total or per-client thread
+  // limit is reached, or after Stop().
   bool Start(const std::string& client, std::function<void()> task);
   // Waits until all tasks have ended and have been destroyed.
   void Stop();

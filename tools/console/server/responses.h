@@ -9,17 +9,21 @@
 
 namespace conclave::tools::console {
 
-// All these responses have the headers that forbid foreign scripts, frames and caches.
+// All responses built here have security headers that forbid third-party scripts, framing and
+// caching.
 
 HttpResponse JsonResponse(std::string json);
 
-// The body is a v1::Error in JSON. The HTTP status is the closest one for the error.
+// Returns the HTTP response for an error. The body is a v1::Error in JSON. The HTTP status is the
+// closest one for the error.
 HttpResponse ErrorResponse(const absl::Status& error);
 
-// Returns the text for Prometheus, or the error. An error asks for a user and a password.
+// Returns the text for Prometheus, or the error. A 401 response asks for HTTP Basic
+// authentication.
 HttpResponse MetricsResponse(const absl::StatusOr<std::string>& text);
 
-// Returns a file of the page. Every other path is a view, and gets the page itself.
+// Returns the static file at `path`. If there is no such file, returns the main HTML page, whose
+// script handles the path (client-side routing).
 HttpResponse PageResponse(const std::string& path);
 
 }  // namespace conclave::tools::console

@@ -15,9 +15,10 @@ class SessionCookie {
  public:
   explicit SessionCookie(const HttpRequest& request);
 
-  // Returns the id; empty if the request has none.
+  // Returns the session id; empty if the request has no session cookie.
   const std::string& id() const { return id_; }
-  // Return values for the header Set-Cookie.
+  // These functions return the value of a Set-Cookie header that sets or deletes the session
+  // cookie.
   std::string Set(const std::string& id) const;
   std::string Clear() const { return Set("") + "; Max-Age=0"; }
 

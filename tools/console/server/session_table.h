@@ -16,11 +16,13 @@ class ClusterConnection;
 
 // The login of one browser.
 struct Session {
-  // The limits of the console count by this name. It is empty after a login with a pasted token.
+  // The user name, for the console's per-user limits. It is empty if the user logged in by pasting
+  // a token.
   std::string user;
   std::shared_ptr<ClusterConnection> cluster;
-  // A request needs both secrets. The id is a cookie, which scripts cannot read. The proof is a
-  // header, because a browser also sends a cookie to the other ports of a host.
+  // A request needs two secrets, `id` and `proof`. The id is in a cookie, which scripts cannot
+  // read. The cookie alone is not enough, because browsers also send it to other ports of the host.
+  // The proof is therefore in a header.
   std::string id = {};
   std::string proof = {};
   std::string display_name = {};
@@ -29,7 +31,8 @@ struct Session {
 // The sessions of the console. They exist only in memory. Thread-safe; the clock must outlive it.
 class SessionTable {
  public:
-  // Each session has its own threads and its own connections to the brokers.
+  // The number of sessions is limited, because each session has its own threads and its own
+  // connections to the brokers.
   static constexpr size_t kMaxSessions = 256;
   static constexpr Duration kMaxIdleTime = Duration::Seconds(3600);
   static constexpr Duration kMaxAge = Duration::Seconds(12 * 3600);
@@ -37,10 +40,12 @@ class SessionTable {
   explicit SessionTable(const Clock& clock) : clock_(clock) {}
 
   // Adds a session with new secrets. If the table is full, it first removes the longest idle
-  // session of the user who has the most. One user therefore cannot end the sessions of all others.
+  // session of the user who has the most sessions. One user therefore cannot end the sessions of
+  // all others.
   std::shared_ptr<const Session> Add(std::string user, std::shared_ptr<ClusterConnection> cluster,
                                      std::string display_name = "");
-  // Returns nullptr unless both secrets belong to a session that has not expired. It never waits.
+  // Returns the session with the secrets `id` and `proof`; nullptr if it does not exist or has
+  // expired. It never waits.
   std::shared_ptr<const Session> Find(const std::string& id, const std::string& proof);
   void Remove(const std::string& id);
   void RemoveExpired();

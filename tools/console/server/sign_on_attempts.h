@@ -9,8 +9,9 @@
 namespace conclave::tools::console {
 
 // Binds each single sign-on to the browser that has begun it. The browser keeps a random secret,
-// and all other values are derived from that secret. The console stores nothing, so strangers
-// cannot crowd out the attempts of others. Thread-safe; the clock must outlive it.
+// and all other values are derived from that secret. The console stores nothing, so unauthenticated
+// clients cannot fill a table and evict the attempts of real users. Thread-safe; the clock must
+// outlive it.
 class SignOnAttempts {
  public:
   static constexpr Duration kMaxAge = Duration::Seconds(600);
@@ -27,7 +28,8 @@ class SignOnAttempts {
   explicit SignOnAttempts(const Clock& clock);
 
   Attempt Begin() const;
-  // Returns AUTHENTICATION_FAILED unless both values come from one recent call of Begin().
+  // Rebuilds a sign-on attempt when the browser returns from the OIDC provider. Returns
+  // AUTHENTICATION_FAILED unless `secret` and `state` come from one recent call of Begin().
   absl::StatusOr<Attempt> Resume(const std::string& secret, const std::string& state) const;
 
  private:

@@ -16,9 +16,8 @@ namespace {
 constexpr size_t kMaxSignOnResultBytes = 16 << 10;
 
 absl::Status SignOnRefused(const std::string& why) {
-  return MakeError(
-      v1::AUTHENTICATION_FAILED,
-      absl::StrCat(why, ". Log in again; if that fails too, tell the operator of the console"));
+  return MakeError(v1::AUTHENTICATION_FAILED, why,
+                   ". Log in again; if that fails too, tell the operator of the console");
 }
 
 // Calls start(done), and returns the argument of `done`.
@@ -37,9 +36,8 @@ absl::StatusOr<security::ProviderDescription> SingleSignOn::Discover() {
                      security::DiscoverProvider(*http_, options_.issuer, done);
                    }));
   if (!provider.authorization_endpoint.empty() && !provider.token_endpoint.empty()) return provider;
-  return MakeError(v1::INVALID_CONFIG,
-                   absl::StrCat("the OIDC provider ", options_.issuer,
-                                " has no logins for browsers; check --oidc-issuer"));
+  return MakeError(v1::INVALID_CONFIG, "the OIDC provider ", options_.issuer,
+                   " has no logins for browsers; check --oidc-issuer");
 }
 
 absl::StatusOr<security::ProviderDescription> SingleSignOn::DiscoverCached() {

@@ -19,9 +19,9 @@ struct SignOnOptions {
   // The URL of the OIDC provider. Empty: the console has no single sign-on.
   std::string issuer = {};
   std::string client_id = {};
-  // Empty: the console is a public client.
+  // The OAuth client secret. Empty: the console is a public OAuth client, which has no secret.
   std::string client_secret = {};
-  // The authorities of the provider's certificate. Empty: those of the operating system.
+  // The CA certificates for verifying the provider. Empty: the system's trust store.
   std::string ca_file = {};
   // The scopes besides "openid", separated by spaces.
   std::string scopes = "profile";
@@ -36,10 +36,10 @@ struct SignOnOptions {
 class SingleSignOn {
  public:
   struct User {
-    // The claim sub, which the user cannot choose.
+    // The token's `sub` (subject) claim, which the user cannot choose.
     std::string id;
     std::string display_name;
-    // The token for the cluster, which checks it itself.
+    // The token that the console sends to the cluster. The cluster validates it.
     std::string token;
   };
 
@@ -47,9 +47,11 @@ class SingleSignOn {
   SingleSignOn(SignOnOptions options, std::unique_ptr<HttpClient> http, const Clock& clock)
       : options_(std::move(options)), http_(std::move(http)), clock_(clock), attempts_(clock) {}
 
-  // `redirect_uri` is the page of the console to which the provider sends the browser back.
+  // Starts a login at the OIDC provider. `redirect_uri` is the page of the console to which the
+  // provider sends the browser back.
   absl::StatusOr<v1::console::SignOnStart> Begin(const std::string& redirect_uri);
-  // Returns AUTHENTICATION_FAILED if the login is refused, and other errors if the provider fails.
+  // Completes a login by exchanging the authorization code for the user's token. Returns
+  // AUTHENTICATION_FAILED if the login is refused, and other errors if the provider fails.
   absl::StatusOr<User> Finish(const v1::console::SignOnResult& result,
                               const std::string& redirect_uri);
 
@@ -57,10 +59,11 @@ class SingleSignOn {
   using Fields = std::map<std::string, std::string>;
 
   absl::StatusOr<security::ProviderDescription> Discover();
-  // Reuses a recent result, because strangers can begin logins.
+  // Caches the result of Discover(), so that unauthenticated clients cannot flood the OIDC provider
+  // by starting logins.
   absl::StatusOr<security::ProviderDescription> DiscoverCached();
   absl::StatusOr<Fields> RequestTokens(Fields form);
-  // Returns the claims of the token.
+  // Validates an OIDC ID token, and returns its claims.
   absl::StatusOr<Fields> VerifyIdToken(const std::string& token, const std::string& nonce);
 
   const SignOnOptions options_;

@@ -9,7 +9,6 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
-#include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "tools/schemas/formats/avro_schema.h"
@@ -57,8 +56,8 @@ absl::StatusOr<std::string> EnumJson(const avro_value_t& value) {
   const avro_schema_t schema = avro_value_get_schema(&value);
   // The library does not check the index.
   if (index < 0 || index >= avro_schema_enum_number_of_symbols(schema)) {
-    return MakeError(v1::INVALID_RECORD,
-                     absl::StrCat("the enum ", avro_schema_name(schema), " has no symbol ", index));
+    return MakeError(v1::INVALID_RECORD, "the enum ", avro_schema_name(schema), " has no symbol ",
+                     index);
   }
   return QuoteJson(avro_schema_enum_get(schema, index));
 }

@@ -9,12 +9,13 @@
 
 namespace conclave::tools::schemas {
 
-// These prefixes begin the name of the only field of a record that stands for a logical type. The
-// scale of the decimal follows, or the name of the type with "_" in the place of "-".
+// JoinAvroSchema() wraps each logical type in an Avro record with one field. The field's name is
+// kDecimalField plus the scale, or kTimeField plus the type's name with "_" instead of "-".
 inline constexpr std::string_view kDecimalField = "conclave_decimal_";
 inline constexpr std::string_view kTimeField = "conclave_time_";
 
-// Returns one schema for the library avro-c, which knows neither references nor logical types.
+// Merges a schema and the schemas that it references into one schema for the library avro-c, which
+// supports neither references nor logical types.
 //
 // The result is a record. It has an array for each reference, which defines the reference's types,
 // and then a field with the schema itself. So its data is a zero byte for each of these empty

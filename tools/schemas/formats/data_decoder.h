@@ -10,7 +10,7 @@ namespace conclave::tools::schemas {
 
 // A compiled schema. It returns the JSON for the bytes that follow a schema id, or INVALID_RECORD.
 //
-// Hostile input can make the libraries of the formats crash or run for ever. Compile schemas and
+// Hostile input can make the decoding libraries crash or run for ever. Compile schemas and
 // call the results only in the decoder's process.
 using DataDecoder = std::function<absl::StatusOr<std::string>(const std::string& data)>;
 

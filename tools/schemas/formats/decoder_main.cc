@@ -9,7 +9,6 @@
 #include <csignal>
 #include <cstring>
 
-#include "absl/strings/str_cat.h"
 #include "common/base/clock/system_clock.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
@@ -31,8 +30,8 @@ constexpr time_t kCpuSecondsOfRequest = 2;
 absl::Status CheckLimitCall(int result) {
   if (result == 0) return absl::OkStatus();
   return MakeError(v1::UNKNOWN_SERVER_ERROR,
-                   absl::StrCat("cannot limit the decoder's process: ", std::strerror(errno),
-                                ". Allow the system calls prlimit64, prctl and setitimer"));
+                   "cannot limit the decoder's process: ", std::strerror(errno),
+                   ". Allow the system calls prlimit64, prctl and setitimer");
 }
 
 absl::Status LowerLimit(int resource, rlim_t most) {

@@ -1,6 +1,5 @@
 #include "tools/schemas/formats/decoder_service.h"
 
-#include "absl/strings/str_cat.h"
 #include "common/base/bytes/utf8.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
@@ -56,8 +55,7 @@ absl::Status DecoderService::Decode(const v1::decoder::Request& request,
   }
   ASSIGN_OR_RETURN(std::string json, schema->second.decode(request.decode()));
   if (json.size() > kMaxJsonBytes) {
-    return MakeError(v1::INVALID_RECORD,
-                     absl::StrCat("its JSON is larger than ", kMaxJsonBytes >> 20, " MiB"));
+    return MakeError(v1::INVALID_RECORD, "its JSON is larger than ", kMaxJsonBytes >> 20, " MiB");
   }
   response.set_format(schema->second.format);
   response.set_json(std::move(json));

@@ -13,7 +13,8 @@ namespace conclave::tools::schemas {
 // Answers the requests of a DecoderProcess, and keeps the compiled schemas. Not thread-safe.
 class DecoderService {
  public:
-  // At one of these limits, the service forgets all schemas. The caller then loads them again.
+  // The limits of the schema cache. When a limit is reached, the service drops all schemas. The
+  // caller then loads them again.
   static constexpr size_t kMaxSchemas = 1000;
   static constexpr size_t kMaxBytesOfSchemas = size_t{8} << 20;
   static constexpr size_t kMaxJsonBytes = size_t{32} << 20;

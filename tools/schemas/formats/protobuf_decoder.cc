@@ -114,8 +114,7 @@ class ProtobufSchema {
     // does.
     const std::unique_ptr<protobuf::Message> message(factory_.GetPrototype(type)->New());
     if (!message->ParsePartialFromString(data.substr(static_cast<size_t>(input.CurrentPosition()))))
-      return MakeError(v1::INVALID_RECORD,
-                       absl::StrCat("it is not a valid message ", type->full_name()));
+      return MakeError(v1::INVALID_RECORD, "it is not a valid message ", type->full_name());
     protobuf::util::JsonPrintOptions options;
 #if GOOGLE_PROTOBUF_VERSION < 5026000
     options.always_print_primitive_fields = true;

@@ -17,9 +17,10 @@ class BucketConnection {
  public:
   // What the node's own configuration says about the store.
   struct Access {
-    // See ChooseCredentialSource().
+    // The file with the S3 credentials. If it is empty, ChooseCredentialSource() uses another
+    // source.
     std::string credentials_file = {};
-    // See CurlClient.
+    // The CA certificates that verify the object store. Empty: the CAs of the operating system.
     std::string ca_file = {};
   };
 
@@ -29,8 +30,8 @@ class BucketConnection {
 
   virtual ~BucketConnection() = default;
 
-  // Both return the same bucket. Reads have threads of their own, so that they never wait for the
-  // checksum or the sync of an upload.
+  // for_reads() and for_writes() access the same bucket. Reads have threads of their own, so that
+  // they never wait for the checksum or the sync of an upload.
   virtual Bucket& for_reads() = 0;
   virtual Bucket& for_writes() = 0;
 };

@@ -67,7 +67,7 @@ void CredentialCache::FinishRead() {
     LOG_IF(INFO, !last_error_.ok()) << "this node has credentials for the bucket again";
     credentials_ = *result;
     last_error_ = absl::OkStatus();
-    pause_after_failure_ = Duration();
+    backoff_.Reset();
     return ReadAt(last_read_ + TimeUntilRenewal(*result, executor_.clock().WallNow()));
   }
   const bool is_first = last_error_.ok();
@@ -75,9 +75,7 @@ void CredentialCache::FinishRead() {
       Failure::kUnavailable,
       absl::StrCat("cannot get credentials from ", source_.name, ": ", result.status().message()));
   LOG_IF(WARNING, is_first) << last_error_.message() << ". This node keeps trying";
-  pause_after_failure_ =
-      std::clamp(pause_after_failure_ * 2, Duration::Seconds(1), Duration::Seconds(30));
-  ReadAt(last_read_ + pause_after_failure_);
+  ReadAt(last_read_ + backoff_.Next());
 }
 
 void CredentialCache::ReadAt(MonotonicTime time) {

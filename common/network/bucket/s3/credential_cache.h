@@ -10,6 +10,7 @@
 #include "common/base/executor/executor.h"
 #include "common/base/executor/future.h"
 #include "common/base/executor/mutex.h"
+#include "common/base/random/backoff.h"
 #include "common/base/types/time.h"
 #include "common/network/bucket/s3/credentials.h"
 
@@ -47,7 +48,7 @@ class CredentialCache {
   MonotonicTime last_read_;
   MonotonicTime next_read_ = MonotonicTime::Never();
   TimerId timer_;
-  Duration pause_after_failure_;
+  Backoff backoff_{Duration::Seconds(1), Duration::Seconds(30)};
 
   mutable Mutex mutex_;
   std::optional<Credentials> credentials_ ABSL_GUARDED_BY(mutex_);

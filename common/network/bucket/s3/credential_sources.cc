@@ -74,8 +74,7 @@ Future<absl::StatusOr<std::string>> Ask(const CredentialEnvironment& environment
       });
   const absl::StatusOr<HttpAnswer> answer = co_await promise.future();
   if (!answer.ok())
-    co_return MakeError(v1::NETWORK_EXCEPTION,
-                        absl::StrCat(call.url, ": ", answer.status().message()));
+    co_return MakeError(v1::NETWORK_EXCEPTION, call.url, ": ", answer.status().message());
   if (answer->status == 200) co_return answer->body;
   // The message of the server is left out, because it may repeat a token.
   const std::string code =

@@ -26,7 +26,7 @@ struct Credentials {
 struct CredentialSource {
   // Names the place in messages, for example "the file /etc/conclave/s3".
   std::string name;
-  // Reads the present credentials. The future must become ready within a minute.
+  // Reads the current credentials. The future must become ready within a minute.
   std::function<Future<absl::StatusOr<Credentials>>()> read;
 };
 

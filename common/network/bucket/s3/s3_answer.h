@@ -15,7 +15,7 @@ namespace conclave::bucket {
 absl::StatusOr<BucketResponse> ReadS3Answer(const BucketRequest& request, const std::string& prefix,
                                             HttpAnswer answer);
 
-// Returns true if new credentials may help against this answer.
+// Returns true if the answer is an error that refreshed credentials may fix.
 bool BlamesCredentials(const HttpAnswer& answer);
 
 }  // namespace conclave::bucket

@@ -27,7 +27,7 @@ class S3Bucket : public Bucket {
   absl::StatusOr<HttpCall> Prepare(const BucketRequest& request) const;
   absl::StatusOr<BucketResponse> Interpret(const BucketRequest& request,
                                            absl::StatusOr<HttpAnswer> answer);
-  // Returns `error` with the request and the bucket before its message.
+  // Returns `error`, with its message prefixed by a description of the request and the bucket.
   absl::Status Named(const BucketRequest& request, const absl::Status& error) const;
 
   const S3Address address_;

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "absl/base/thread_annotations.h"
-#include "common/base/budget/connection_memory.h"
+#include "common/base/budget/connection_memory_limiter.h"
 #include "common/base/budget/grpc_limits.h"
 #include "common/base/executor/cond_var.h"
 #include "common/base/executor/mutex.h"
@@ -17,26 +17,28 @@
 
 namespace conclave {
 
-// Applies GrpcLimits without replacing a function of gRPC. That library reports neither the end of
-// a connection nor its unfinished messages, so a thread looks at the sockets. Thread-safe.
+// Enforces the connection and memory limits (GrpcLimits) without hooks inside the gRPC library.
+// gRPC reports neither the end of a connection nor its unfinished messages, so a thread polls the
+// sockets. Thread-safe.
 class ConnectionWatcher {
  public:
   // `limits` must outlive this object.
   explicit ConnectionWatcher(GrpcLimits& limits);
   ~ConnectionWatcher();
 
-  // Watches an accepted TCP socket until its owner closes it. Returns false if there are too many.
+  // Watches an accepted TCP socket until its owner closes it. Returns false if there are too many
+  // connections.
   bool Admit(int socket);
 
  private:
   struct Watched {
-    Watched(ConnectionMemory& memory, std::unique_ptr<LimitedConnection> admitted,
+    Watched(ConnectionMemoryLimiter& memory, std::unique_ptr<LimitedConnection> admitted,
             SocketReference accepted)
         : connection(std::move(admitted)), socket(accepted), charge(memory, connection->peer()) {}
 
     std::unique_ptr<LimitedConnection> connection;
     SocketReference socket;
-    ConnectionMemory::Charge charge;
+    ConnectionMemoryLimiter::Charge charge;
     UnreadEstimate unread;
   };
 

@@ -14,8 +14,9 @@ namespace conclave {
 // close the connection at any time.
 class LimitedConnection {
  public:
-  // `peer` is gRPC's name of the client, such as "ipv4:10.0.0.1:4711". Closes the connection and
-  // returns nullptr if there are too many. `limits` must outlive the result. Thread-safe.
+  // Registers a new connection. `peer` is gRPC's name of the client, such as "ipv4:10.0.0.1:4711".
+  // Closes the connection and returns nullptr if there are too many connections. `limits` must
+  // outlive the result. Thread-safe.
   static std::unique_ptr<LimitedConnection> Admit(GrpcLimits& limits, const std::string& peer,
                                                   SocketReference socket);
   ~LimitedConnection();

@@ -2,7 +2,7 @@
 
 #include <sys/socket.h>
 
-#include "common/base/budget/connection_memory.h"
+#include "common/base/budget/connection_memory_limiter.h"
 #include "common/base/process/file_descriptor.h"
 #include "gmock/gmock.h"
 
@@ -20,7 +20,7 @@ TEST(LimitedConnectionTest, IsClosedAtTheLimitForMemoryAndReturnsItsSlot) {
   EXPECT_EQ(limits.slots.used(), 1u);
   char byte;
   EXPECT_EQ(recv(client.get(), &byte, 1, 0), -1);
-  ConnectionMemory::Charge(limits.memory, connection->peer()).Set(101);
+  ConnectionMemoryLimiter::Charge(limits.memory, connection->peer()).Set(101);
   EXPECT_EQ(recv(client.get(), &byte, 1, 0), 0);
   connection.reset();
   EXPECT_EQ(limits.slots.used(), 0u);

@@ -10,14 +10,15 @@
 namespace conclave {
 
 // Estimates how many bytes of a connection gRPC has received, but has not delivered as messages.
-// The socket also counts frames, headers and dropped messages, so the estimate forgives some bytes.
-// A client that stays within this allowance is not noticed. Not thread-safe.
+// The socket also counts frames, headers and dropped messages, so the estimate subtracts an
+// allowance for this overhead. A client that stays within this allowance is not noticed. Not
+// thread-safe.
 class UnreadEstimate {
  public:
   static constexpr uint64_t kForgivenBytesPerMs = 256;
 
-  // Both counts are the bytes since the start of the connection. `elapsed` is the time since the
-  // last call. Returns the new estimate, in bytes.
+  // `received` and `delivered` are the bytes since the start of the connection. `elapsed` is the
+  // time since the last call. Returns the new estimate, in bytes.
   uint64_t Update(uint64_t received, uint64_t delivered, Duration elapsed) {
     unread_ += received - std::exchange(received_, received);
     const uint64_t taken = delivered - std::exchange(delivered_, delivered);

@@ -11,7 +11,8 @@ namespace conclave::tools {
 using ClientProperties = std::map<std::string, std::string>;
 
 // Parses the settings of a Kafka client, with the syntax of java.util.Properties. A backslash has
-// no special meaning in sasl.username and sasl.password, because those belong to librdkafka.
+// no special meaning in sasl.username and sasl.password, because these are librdkafka settings, and
+// librdkafka has no escape sequences.
 ClientProperties ParseClientProperties(const std::string& text);
 
 // Returns the options in a value of sasl.jaas.config, such as `Module required username="a";`. The

@@ -20,11 +20,13 @@ class JksReader {
   // `bytes` must outlive the reader.
   explicit JksReader(std::string_view bytes) : bytes_(bytes), rest_(bytes) {}
 
-  // Like Java, it checks the integrity only if the store's password is given. Call it once.
+  // Decodes the key store. Like Java, it checks the integrity only if the store's password is
+  // given. Call it once.
   absl::StatusOr<KeyStore> Read(const KeyStorePasswords& passwords);
 
  private:
-  // These set `is_damaged_` if they reach the end of the bytes.
+  // These methods read the next item of the key store. They set `is_damaged_` if the input ends too
+  // early.
   std::string Bytes(size_t size);
   uint32_t Number(size_t size);
   std::string CertificatePem();

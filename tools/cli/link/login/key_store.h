@@ -11,7 +11,7 @@ namespace conclave::tools {
 struct KeyStore {
   // The first key, without encryption; empty if there is none.
   std::string key;
-  // The certificate of that key, followed by its authorities.
+  // The certificate of `key`, followed by its CA certificates.
   std::string chain;
   // All certificates.
   std::string certificates;
@@ -22,15 +22,15 @@ struct KeyStorePasswords {
   std::string key;
 };
 
-// Recognizes PEM, PKCS12 and JKS by their bytes, and decodes them. The error is INVALID_CONFIG; it
-// calls the store "it".
+// Recognizes PEM, PKCS12 and JKS by their bytes, and decodes them. The error is INVALID_CONFIG; its
+// message does not name the store, so the caller must add the name.
 absl::StatusOr<KeyStore> DecodeKeyStore(const std::string& bytes,
                                         const KeyStorePasswords& passwords);
 
 // Returns a PEM block with a label such as "CERTIFICATE".
 std::string PemBlock(const std::string& label, const std::string& der);
 
-// Returns PEM blocks with their line breaks, which they may have lost in a properties file.
+// Restores the line breaks in PEM text that was written on one line in a properties file.
 std::string RestorePemLines(const std::string& text);
 
 }  // namespace conclave::tools

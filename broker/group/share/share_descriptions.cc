@@ -1,0 +1,162 @@
+#include "broker/group/share/share_descriptions.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "absl/status/status.h"
+#include "broker/group/assignor.h"
+#include "broker/group/partition_protos.h"
+#include "broker/group/share/share_assignor.h"
+#include "broker/group/share/share_checks.h"
+#include "broker/share/progress_protos.h"
+#include "common/base/error/error.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/partition.h"
+
+namespace conclave::group {
+namespace {
+
+template <class Summary>
+void SummarizeShareGroup(const ShareGroup& group, Summary& out) {
+  out.set_state(group.members.empty() ? "empty" : "stable");
+  out.set_type("share");
+  out.set_protocol_type("share");
+}
+
+template <class Summary>
+void AddStartOffsets(const ShareGroup& group, const TopicView& topics, Summary& out) {
+  for (const auto& [id, stored] : group.partitions) {
+    if (topics.Find(id.topic) == nullptr) continue;
+    v1::CommittedOffset& offset = *out.add_offsets() = OffsetToProto(topics, id, nullptr);
+    offset.set_offset(stored.progress().start_offset().value());
+  }
+}
+
+// Returns the named partitions that exist, and adds the errors of the others to `response`.
+PartitionSet SelectSharePartitions(const TopicView& topics,
+                                   const v1::DescribeShareOffsetsRequest& request,
+                                   v1::DescribeShareOffsetsResponse& response) {
+  PartitionSet selected;
+  const auto select = [&](const v1::GroupTopicPartitions& topic,
+                          int32_t number) -> std::optional<TopicId> {
+    const auto id = LocatePartition(topics, topic.topic(), topic.topic_id(), number);
+    const absl::Status exists = id.ok() ? CheckPartitionExists(topics, *id) : id.status();
+    if (exists.ok()) return selected.insert(*id).first->topic;
+    v1::SharePartitionDescription& out = *response.add_partitions();
+    out.set_topic(topic.topic());
+    out.set_topic_id(topic.topic_id());
+    out.set_partition(number);
+    *out.mutable_error() = ErrorFromStatus(exists);
+    return std::nullopt;
+  };
+  std::set<TopicId> whole_topics;
+  for (const v1::GroupTopicPartitions& topic : request.topics()) {
+    for (const int32_t number : topic.partitions()) select(topic, number);
+    if (!topic.partitions().empty()) continue;
+    if (const auto id = select(topic, 0)) whole_topics.insert(*id);
+  }
+  for (const TopicId id : whole_topics) {
+    for (int32_t i = 0; i < topics.Find(id)->partitions; ++i)
+      selected.insert({id, PartitionIndex(i)});
+  }
+  return selected;
+}
+
+}  // namespace
+
+v1::OwnedPartitions AssignmentOf(const ShareMember& member, const TopicView& topics) {
+  if (!member.subscription->reads_all_partitions)
+    return PartitionsToProto(topics, member.assignment);
+  v1::OwnedPartitions all;
+  for (const std::string& name : member.subscription->topics) {
+    const TopicInfo* topic = topics.Find(name);
+    if (topic == nullptr) continue;
+    v1::GroupTopicPartitions& out = *all.add_topics();
+    out.set_topic(name);
+    out.set_topic_id(topic->id.ToBytes());
+    for (int32_t i = 0; i < topic->partitions; ++i) out.add_partitions(i);
+  }
+  return all;
+}
+
+void DescribeShareGroup(const ShareGroup& group, const TopicView& topics,
+                        v1::GroupDescription& out) {
+  SummarizeShareGroup(group, out);
+  out.set_epoch(group.epoch.value());
+  out.set_protocol(kShareAssignorName);
+  for (const auto& [id, member] : group.members) {
+    v1::MemberDescription& described = *out.add_members();
+    described.set_member_id(id);
+    described.set_member_epoch(member.epoch.value());
+    described.set_client_id(member.subscription->client_id);
+    described.set_client_host(member.subscription->client_host);
+    described.set_rack_id(member.subscription->rack_id);
+    for (const std::string& topic : member.subscription->topics) described.add_topics(topic);
+    described.mutable_assignment()->Swap(AssignmentOf(member, topics).mutable_topics());
+  }
+  AddStartOffsets(group, topics, out);
+}
+
+void ListShareGroup(const ShareGroup& group, const TopicView& topics, bool with_offsets,
+                    v1::GroupListing& out) {
+  SummarizeShareGroup(group, out);
+  out.set_members(static_cast<int32_t>(group.members.size()));
+  if (with_offsets) AddStartOffsets(group, topics, out);
+}
+
+v1::DescribeShareOffsetsResponse DescribeStoredProgress(
+    const GroupImage& image, const TopicView& topics,
+    const v1::DescribeShareOffsetsRequest& request) {
+  v1::DescribeShareOffsetsResponse response;
+  PartitionSet selected = SelectSharePartitions(topics, request, response);
+  const ShareGroup* group = image.FindShareGroup(request.group());
+  if (group != nullptr && request.topics().empty()) {
+    for (const auto& [id, stored] : group->partitions) {
+      if (topics.Find(id.topic) != nullptr) selected.insert(id);
+    }
+  }
+  for (const PartitionId& id : selected) {
+    v1::SharePartitionDescription& out = *response.add_partitions();
+    out.set_topic(topics.Find(id.topic)->name);
+    out.set_topic_id(id.topic.ToBytes());
+    out.set_partition(id.index.value());
+    out.set_leader_epoch(-1);
+    const SharePartitionState* stored = image.FindProgress(request.group(), id);
+    if (stored == nullptr) continue;
+    out.set_start_offset(stored->progress().start_offset().value());
+    out.set_leader_epoch(stored->progress().leader_epoch.value());
+    *out.mutable_totals() = share::ToProto(stored->progress().totals);
+  }
+  return response;
+}
+
+void CountStoredRecords(const share::Progress& progress, share::OffsetRange readable, WallTime now,
+                        v1::SharePartitionDescription& out) {
+  Offset start = std::max(progress.end.offset, readable.begin);
+  share::Totals totals = progress.totals;
+  totals.deleted += start - progress.end.offset;
+  int64_t waiting = share::OffsetRange{start, readable.end}.size();
+  int64_t delayed = 0;
+  int64_t archiving = 0;
+  for (const auto& [number, page] : progress.pages) {
+    for (const share::StoredRange& range : page) {
+      const bool is_archiving = range.reason != share::ArchiveReason::kNone;
+      share::OffsetRange left = range.offsets;
+      // A deleted record still gets its dead letter.
+      if (!is_archiving) left.begin = std::max(left.begin, readable.begin);
+      totals.deleted += range.offsets.size() - left.size();
+      (is_archiving ? archiving : range.retry_time > now ? delayed : waiting) += left.size();
+      if (!left.empty()) start = std::min(start, left.begin);
+    }
+  }
+  out.set_start_offset(start.value());
+  out.set_waiting(waiting);
+  out.set_delayed(delayed);
+  out.set_archiving(archiving);
+  *out.mutable_totals() = share::ToProto(totals);
+}
+
+}  // namespace conclave::group

@@ -1,0 +1,75 @@
+#include "broker/group/stale_offset_corrector.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/strip.h"
+#include "broker/group/group_record_writer.h"
+#include "broker/group/kafka_members.h"
+#include "broker/group/topic_view.h"
+#include "broker/group/truncations.h"
+#include "common/data/metadata/topic_name.h"
+
+namespace conclave::group {
+
+bool StaleOffsetCorrector::Lower(const std::string& group, const PartitionId& id,
+                                 StoredOffset& stored) {
+  const Offset before = stored.offset;
+  for (const Truncation& cut : TruncationsAfter(runtime_.topics(), id, stored.truncation_epoch)) {
+    if (stored.offset <= cut.end) continue;
+    runtime_.Log(absl::StrCat("group ", group, ": lowered the committed offset of ",
+                              absl::StripSuffix(stored.topic, NameWhileDeleted("")), "-",
+                              id.index.value(), " from ", stored.offset.value(), " to ",
+                              cut.end.value(),
+                              cut.is_restore ? " after a restore" : " after a link's rewind"));
+    stored.offset = cut.end;
+    stored.leader_epoch = cut.end_epoch;
+  }
+  return stored.offset != before;
+}
+
+void StaleOffsetCorrector::LowerBeforeLoad(GroupImage& groups) {
+  std::vector<GroupRecord> records;
+  for (const auto& [name, group] : groups.groups()) {
+    for (auto [id, stored] : group.offsets) {
+      if (!Lower(name, id, stored)) continue;
+      records.push_back(RecordOfOffset(name, id, stored));
+      lowered_before_load_.emplace(name, id);
+    }
+  }
+  for (const GroupRecord& record : records) groups.Apply(record);
+}
+
+void StaleOffsetCorrector::Correct(const std::string& name, bool after_load, Now now) {
+  const Group* group = runtime_.speculative().Find(name);
+  if (group == nullptr) return;
+  const TopicView& topics = runtime_.topics();
+  std::vector<GroupRecord> records;
+  const char* reason = nullptr;
+  std::set<TopicId> undeleted;
+  for (auto [id, stored] : group->offsets) {
+    const bool is_lowered =
+        Lower(name, id, stored) ||
+        (after_load && stored.truncation_epoch < EpochOfLastTruncation(topics, id) &&
+         lowered_before_load_.contains({name, id}));
+    if (is_lowered) reason = "a restore or a link's rewind has lowered its offsets";
+    // The stored name marks a deleted topic, so that a later coordinator notices the undelete, too.
+    const bool is_marked = stored.topic.ends_with(NameWhileDeleted(""));
+    const TopicView::Named* visible = topics.Find(id.topic);
+    const bool is_renamed = is_marked ? visible != nullptr : !visible && topics.IsDeleted(id.topic);
+    if (is_renamed) stored.topic = is_marked ? visible->name : NameWhileDeleted(stored.topic);
+    if (is_renamed && is_marked) undeleted.insert(id.topic);
+    if (is_lowered || is_renamed) records.push_back(RecordOfOffset(name, id, stored));
+  }
+  if (records.empty()) return;
+  const auto used = members_.TopicsInUse(name);
+  if (std::ranges::any_of(undeleted, [&](TopicId id) { return !used || used->contains(id); }))
+    reason = "a topic of the group was undeleted";
+  if (reason != nullptr) RemoveKafkaMembers(runtime_, members_, name, reason, now);
+  GroupRecordWriter writer = runtime_.NewWriter(now);
+  for (GroupRecord& record : records) writer.Put(std::move(record));
+  runtime_.Finish(writer, {}, now);
+}
+
+}  // namespace conclave::group

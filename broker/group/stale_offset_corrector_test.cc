@@ -1,0 +1,65 @@
+#include "broker/group/stale_offset_corrector.h"
+
+#include <cstdint>
+#include <optional>
+
+#include "absl/status/status.h"
+#include "broker/group/coordinator_harness.h"
+#include "common/base/error/error.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/data/metadata/restored_end.h"
+#include "conclave/v1/errors.pb.h"
+#include "gtest/gtest.h"
+
+namespace conclave::group {
+namespace {
+
+class StaleOffsetCorrectorTest : public testing::Test {
+ protected:
+  StaleOffsetCorrectorTest() {
+    harness_.SetTopic("t", 2);
+    Commit(0, 100);
+    Commit(1, 30);
+  }
+
+  void Commit(int32_t partition, int64_t offset) {
+    EXPECT_EQ(
+        harness_.CommitResult(harness_.Commit("g", "", -1, harness_.P("t", partition), offset)),
+        v1::NONE);
+  }
+  std::optional<int64_t> Read(int32_t partition) {
+    return harness_.Fetched(harness_.Fetch("g", {harness_.P("t", partition)}));
+  }
+  // Lets all partitions end at `end`.
+  void Restore(int32_t epoch, int64_t end) {
+    harness_.restored_end = RestoredEnd{LeaderEpoch(epoch), Offset(end)};
+    harness_.FailOver();
+  }
+
+  CoordinatorHarness harness_;
+};
+
+TEST_F(StaleOffsetCorrectorTest, OnlyOldOffsetsBeyondTheEndAreLowered) {
+  Restore(1, 50);
+  EXPECT_EQ(Read(0), 50);
+  EXPECT_EQ(Read(1), 30);
+  Commit(0, 100);
+  harness_.FailOver();
+  EXPECT_EQ(Read(0), 100);
+  Restore(2, 70);
+  EXPECT_EQ(Read(0), 70);
+}
+
+TEST_F(StaleOffsetCorrectorTest, AnOffsetStaysLowAfterFailedAppendsAndASecondRestore) {
+  harness_.fail_appends = MakeError(v1::NOT_ENOUGH_REPLICAS, "too few replicas are in sync");
+  Restore(1, 50);
+  EXPECT_EQ(Read(0), 50);
+  harness_.fail_appends = absl::OkStatus();
+  harness_.Wait(Duration::Seconds(10));
+  Restore(2, 200);
+  EXPECT_EQ(Read(0), 50);
+}
+
+}  // namespace
+}  // namespace conclave::group

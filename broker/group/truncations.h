@@ -1,0 +1,35 @@
+#ifndef CONCLAVE_BROKER_GROUP_TRUNCATIONS_H_
+#define CONCLAVE_BROKER_GROUP_TRUNCATIONS_H_
+
+#include <vector>
+
+#include "broker/group/topic_view.h"
+#include "common/base/types/ids.h"
+#include "common/data/metadata/partition.h"
+
+namespace conclave::group {
+
+// Describes the truncation of a partition by a restore from the bucket or by a cluster link. Other
+// records now get these offsets, and a group that kept its position would skip them.
+struct Truncation {
+  bool is_restore = false;
+  // The first leader epoch after the truncation.
+  LeaderEpoch epoch;
+  // The log end offset after the truncation. Greater committed offsets are lowered to `end`, and
+  // get the leader epoch `end_epoch`.
+  Offset end;
+  LeaderEpoch end_epoch;
+};
+
+// Returns the partition's truncations after the leader epoch `known`: at most the last one by a
+// restore, and the last one by a cluster link.
+std::vector<Truncation> TruncationsAfter(const TopicView& topics, const PartitionId& id,
+                                         LeaderEpoch known);
+
+// Returns the first leader epoch after the partition's last truncation; 0 if there was none. New
+// offset commits store it as `truncation_epoch`.
+LeaderEpoch EpochOfLastTruncation(const TopicView& topics, const PartitionId& id);
+
+}  // namespace conclave::group
+
+#endif  // CONCLAVE_BROKER_GROUP_TRUNCATIONS_H_

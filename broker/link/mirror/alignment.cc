@@ -1,0 +1,102 @@
+#include "broker/link/mirror/alignment.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "broker/link/mirror/committed_batches.h"
+#include "broker/link/mirror/record_comparison.h"
+#include "common/base/error/coroutine_macros.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/strong_int.h"
+#include "common/data/record/batch_check.h"
+
+namespace conclave::link {
+namespace {
+
+// Producers repeat records after a failover, so a few equal ones do not show that the logs agree.
+constexpr int64_t kRecordsToAlign = 10'000;
+constexpr int kMaxKeptMarkers = 1000;
+
+// Returns a rewind to `offset` with the first marker of each producer from there on.
+Future<absl::StatusOr<v1::LinkRewind>> RewindWithMarkers(const SourceAndMirror& logs,
+                                                         Offset offset) {
+  v1::LinkRewind rewind;
+  if (offset < logs.log.start) co_return rewind;
+  rewind.set_offset(offset.value());
+  std::set<ProducerId> producers;
+  while (offset < logs.log.end) {
+    CO_ASSIGN_OR_RETURN(const BatchRange range, co_await logs.target.Read(offset));
+    for (const ProducedBatch& batch : range.batches) {
+      if (batch.header.is_control() && producers.insert(batch.header.producer_id).second)
+        rewind.add_markers(batch.bytes.ToString());
+    }
+    // A rewind to offset 0 needs no markers.
+    if (rewind.markers_size() > kMaxKeptMarkers) co_return v1::LinkRewind();
+    offset = range.end;
+  }
+  co_return rewind;
+}
+
+// Returns `rewind`, or one to offset 0 if compaction may have changed earlier records because of
+// the records or the markers that `rewind` removes.
+Future<absl::StatusOr<v1::LinkRewind>> RespectCompaction(const SourceAndMirror& logs,
+                                                         v1::LinkRewind rewind) {
+  if (!logs.log.tombstone_retention) co_return rewind;
+  if (Offset(rewind.offset()) < logs.log.newest_segment) co_return v1::LinkRewind();
+  CO_ASSIGN_OR_RETURN(rewind, co_await RewindWithMarkers(logs, Offset(rewind.offset())));
+  co_return rewind.markers().empty() ? rewind : v1::LinkRewind();
+}
+
+v1::LinkedPartitionRecord WithRewind(const SourceAndMirror& logs, v1::LinkedPartitionRecord record,
+                                     v1::LinkRewind rewind) {
+  if (logs.target.CanRewind(Offset(rewind.offset()))) {
+    record.set_begin_offset(
+        std::max(logs.bounds.start.value(),
+                 rewind.offset() < logs.log.start.value() ? 0 : logs.log.start.value()));
+    *record.mutable_rewind() = std::move(rewind);
+    return record;
+  }
+  record.set_state(record.state() == v1::COPY_STATE_RESTARTING ? v1::COPY_STATE_MISSED_TOMBSTONES
+                                                               : v1::COPY_STATE_DIVERGED);
+  record.set_problem(absl::StrCat(
+      "the copy must go back to offset ", rewind.offset(),
+      ", but later records are in the bucket or have expired. Save the records that you need with "
+      "'conclave consume', and delete the topic here. The link then copies it again"));
+  return record;
+}
+
+}  // namespace
+
+Future<absl::StatusOr<v1::LinkedPartitionRecord>> PlanAlignment(const SourceAndMirror& logs,
+                                                                v1::LinkedPartitionRecord record) {
+  v1::LinkedPartitionRecord copying = record;
+  copying.set_state(v1::COPY_STATE_COPYING);
+  copying.set_begin_offset(logs.bounds.start.value());
+  copying.set_complete_unix_ms(logs.source.executor().clock().WallNow().unix_millis());
+  const bool has_nothing = logs.log.start == logs.log.end && logs.log.end <= logs.bounds.start;
+  if (has_nothing || record.state() == v1::COPY_STATE_SKIPPING) co_return copying;
+  v1::LinkRewind rewind;
+  if (record.state() == v1::COPY_STATE_RESTARTING) co_return WithRewind(logs, record, rewind);
+  CO_ASSIGN_OR_RETURN(const RecordComparison comparison,
+                      co_await logs.CompareEnds(kRecordsToAlign, std::nullopt));
+  if (comparison.equal_records() > 0) rewind.set_offset(comparison.agreed_end().value());
+  if (Offset(rewind.offset()) < logs.log.end) {
+    CO_ASSIGN_OR_RETURN(rewind, co_await RespectCompaction(logs, rewind));
+    co_return WithRewind(logs, record, rewind);
+  }
+  // Each tombstone that the log lacks was written after its last record.
+  copying.set_complete_unix_ms(
+      std::min(std::max<int64_t>(comparison.agreed_timestamp_ms(), 0), copying.complete_unix_ms()));
+  // A log cannot grow at its start, so the status and the promotion report what it lacks there.
+  copying.set_begin_offset(logs.common_start().value());
+  if (!logs.log.open_transaction) co_return copying;
+  CO_ASSIGN_OR_RETURN(rewind, co_await RewindWithMarkers(logs, *logs.log.open_transaction));
+  CO_ASSIGN_OR_RETURN(rewind, co_await RespectCompaction(logs, rewind));
+  co_return WithRewind(logs, copying, rewind);
+}
+
+}  // namespace conclave::link

@@ -1,0 +1,97 @@
+#ifndef CONCLAVE_BROKER_LINK_MIRROR_PARTITION_MIRROR_H_
+#define CONCLAVE_BROKER_LINK_MIRROR_PARTITION_MIRROR_H_
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "broker/link/mirror/mirror_lag_tracker.h"
+#include "broker/link/mirror/mirror_target.h"
+#include "broker/link/mirror/source_and_mirror.h"
+#include "broker/link/mirror/source_connection_pool.h"
+#include "broker/link/source/failure_tracker.h"
+#include "broker/link/source/source_fetch.h"
+#include "common/base/executor/executor.h"
+#include "common/base/executor/future.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/strong_int.h"
+#include "common/base/types/time.h"
+#include "common/data/metadata/link_state.h"
+#include "conclave/v1/link_records.pb.h"
+#include "conclave/v1/link_reports.pb.h"
+
+namespace conclave::link {
+
+// Copies one partition from the source during one leadership, and notices when the logs differ
+// (docs/decisions/0081-links.md). It starts at once, and retries after each error until it is
+// destroyed. It gets the time, the log and the network only through interfaces.
+//
+// Not thread-safe; use it on `executor`. The references must outlive it.
+class PartitionMirror {
+ public:
+  struct Setup {
+    std::string topic;
+    // The topic's id in the source cluster; empty if the source reports no topic ids.
+    std::string source_topic_id;
+    int32_t partition = 0;
+    MirrorTarget& target;
+    Executor& executor;
+    // Returns the connections to the source cluster, or an error while the broker lacks the link's
+    // credentials.
+    std::function<absl::StatusOr<std::shared_ptr<SourceConnectionPool>>()> source;
+    // The mirror adds the size of each fetch to this counter.
+    uint64_t& fetched_bytes;
+  };
+
+  explicit PartitionMirror(Setup setup) : setup_(std::move(setup)), running_(Run()) {}
+
+  // Returns the mirror's status. The caller must add the partition and its leader epoch.
+  v1::CopyReport Report() const;
+
+ private:
+  MonotonicTime Now() const { return setup_.executor.clock().Now(); }
+  bool IsIdle() const { return target_.is_paused() || IsStopped(target_.record().state()); }
+  bool MayCopy() const {
+    return !target_.is_paused() && target_.record().state() == v1::COPY_STATE_COPYING;
+  }
+
+  Future<bool> Run();
+  Future<absl::Status> Attempt();
+  // Returns OK if the source's log has not diverged from the mirror, so that fetching can continue
+  // at the mirror's end.
+  Future<absl::Status> CheckSource(const SourceAndMirror& logs);
+  // Copies until an error occurs, or until the state of the partition or of the link changes.
+  Future<absl::Status> Follow(SourceConnectionPool& source, const SourceAndMirror& logs);
+  // Appends the fetched records to the mirror, and returns the size of the largest batch.
+  Future<absl::StatusOr<size_t>> Append(const FetchedRecords& fetched, Offset from);
+  // Returns an error if the source may have removed tombstones that the mirror needs.
+  absl::Status CheckTombstones(const MirrorLogState& log, bool has_gaps);
+  // These functions stop the mirroring of the partition, and return the reason as an error.
+  absl::Status Stop(v1::CopyState state, const std::string& problem);
+  absl::Status StopAsDiverged(const std::string& difference);
+  Future<absl::Status> StoreStop();
+
+  const Setup setup_;
+  MirrorTarget& target_ = setup_.target;
+  MirrorLagTracker progress_{Now()};
+  FailureTracker retries_;
+  std::optional<int32_t> agreed_source_epoch_;
+  std::optional<LeaderEpoch> last_copied_epoch_;
+  std::optional<MonotonicTime> source_is_short_since_;
+  // The last time at which the mirror was empty. Tombstones that the source removed before then do
+  // not matter, because the mirror had no keys to delete.
+  std::optional<MonotonicTime> empty_at_;
+  // The state and the reason with which mirroring stops, until the controller has stored them.
+  std::optional<std::pair<v1::CopyState, std::string>> stop_;
+  std::optional<Future<absl::Status>> renewal_;
+  Future<bool> running_;
+};
+
+}  // namespace conclave::link
+
+#endif  // CONCLAVE_BROKER_LINK_MIRROR_PARTITION_MIRROR_H_

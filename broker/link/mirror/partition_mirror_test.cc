@@ -1,0 +1,109 @@
+#include "broker/link/mirror/partition_mirror.h"
+
+#include <gtest/gtest.h>
+
+#include <vector>
+
+#include "broker/link/mirror/committed_batches.h"
+#include "broker/link/source/fetch_rate_limiter.h"
+#include "broker/link/testing/memory_source.h"
+#include "common/base/error/error.h"
+#include "common/data/record/batch_check.h"
+
+namespace conclave::link {
+namespace {
+
+// The test keeps the log of the mirror and its record in the metadata.
+class PartitionMirrorTest : public testing::Test, public MirrorTarget {
+ protected:
+  PartitionMirrorTest() {
+    source_.values = "abc";
+    mirror_.emplace(PartitionMirror::Setup{"t", "", 0, *this, source_.executor,
+                                           [this] { return pool_; }, fetched_bytes_});
+    RunSeconds(2);
+  }
+  void RunSeconds(int seconds) { source_.scheduler.RunFor(Duration::Seconds(seconds)); }
+
+  const v1::LinkedPartitionRecord& record() const override { return record_; }
+  bool is_paused() const override { return is_paused_; }
+  absl::StatusOr<MirrorLogState> Describe() const override {
+    MirrorLogState state;
+    state.start = state.local_start = start_;
+    state.committed = state.end = log_.end;
+    state.is_replicated = true;
+    return state;
+  }
+  bool CanRewind(Offset) const override { return true; }
+  Future<absl::StatusOr<BatchRange>> Read(Offset from) override {
+    BatchRange range = log_;
+    std::erase_if(range.batches,
+                  [from](const auto& batch) { return batch.header.next_offset() <= from; });
+    co_return range;
+  }
+  Future<absl::Status> Append(std::vector<ProducedBatch> batches) override {
+    for (const ProducedBatch& batch : batches) {
+      EXPECT_EQ(std::exchange(log_.end, batch.header.next_offset()), batch.header.base_offset);
+      log_.batches.push_back(batch);
+    }
+    co_return absl::OkStatus();
+  }
+  Future<absl::Status> AwaitCommit(Offset) override { co_return absl::OkStatus(); }
+  void RequestStart(Offset start) override { start_ = start; }
+  Future<absl::Status> Store(v1::LinkedPartitionRecord changed) override {
+    record_ = changed;
+    record_.set_version(changed.version() + 1);
+    co_return absl::OkStatus();
+  }
+
+  MemorySource source_;
+  const std::shared_ptr<SourceConnectionPool> pool_ = std::make_shared<SourceConnectionPool>(
+      source_.NewClient(), std::make_shared<FetchRateLimiter>());
+  v1::LinkedPartitionRecord record_;
+  BatchRange log_;
+  Offset start_;
+  bool is_paused_ = false;
+  uint64_t fetched_bytes_ = 0;
+  std::optional<PartitionMirror> mirror_;
+};
+
+TEST_F(PartitionMirrorTest, FollowsBothEndsOfTheSourceAcrossAnElection) {
+  EXPECT_EQ(log_.end, Offset(3));
+  source_.values += "de";
+  source_.log_start = 2;
+  ++source_.leader_epoch;
+  RunSeconds(2);
+  EXPECT_EQ(start_, Offset(2));
+  EXPECT_EQ(mirror_->Report().copied_end(), 5);
+  EXPECT_EQ(mirror_->Report().agreed_source_epoch(), 1);
+}
+
+TEST_F(PartitionMirrorTest, StopsIfTheSourceHasReplacedARecord) {
+  source_.values = "abXY";
+  ++source_.leader_epoch;
+  RunSeconds(2);
+  EXPECT_EQ(record_.state(), v1::COPY_STATE_DIVERGED);
+  EXPECT_EQ(log_.end, Offset(3));
+}
+
+TEST_F(PartitionMirrorTest, WaitsBeforeItBelievesThatTheSourceIsShorter) {
+  source_.values = "a";
+  RunSeconds(10);
+  EXPECT_EQ(record_.state(), v1::COPY_STATE_COPYING);
+  EXPECT_FALSE(mirror_->Report().has_agreed_source_epoch());
+  RunSeconds(15);
+  EXPECT_EQ(record_.state(), v1::COPY_STATE_DIVERGED);
+}
+
+TEST_F(PartitionMirrorTest, StopsIfTheSourceHasDeletedRecordsDuringAPause) {
+  is_paused_ = true;
+  source_.values += "def";
+  RunSeconds(2);
+  source_.log_start = 5;
+  is_paused_ = false;
+  RunSeconds(2);
+  EXPECT_EQ(record_.state(), v1::COPY_STATE_OVERTAKEN);
+  EXPECT_EQ(log_.end, Offset(3));
+}
+
+}  // namespace
+}  // namespace conclave::link

@@ -1,0 +1,213 @@
+#include "broker/link/promotion/mirror_promotion.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <set>
+#include <string>
+
+#include "absl/strings/str_cat.h"
+#include "broker/link/source/source_metadata.h"
+#include "broker/link/source/source_offsets.h"
+#include "broker/link/sync/acl_sync.h"
+#include "broker/link/sync/topic_sync.h"
+#include "common/base/error/coroutine_macros.h"
+#include "common/base/error/error.h"
+#include "common/base/executor/task_host.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/data/link/link_checks.h"
+#include "common/data/metadata/acl.h"
+#include "common/data/metadata/link_state.h"
+#include "conclave/v1/link_updates.pb.h"
+#include "conclave/v1/security_records.pb.h"
+#include "glog/logging.h"
+
+namespace conclave::link {
+
+Future<absl::StatusOr<v1::PromoteLinkResponse>> MirrorPromotion::Promote(
+    v1::PromoteLinkRequest request) {
+  CO_ASSIGN_OR_RETURN(
+      const auto ids,
+      FindLinkedTopics(local_.image(), link_, {request.topics().begin(), request.topics().end()}));
+  std::set<std::string> names;
+  for (const TopicId id : ids) names.insert(local_.image().FindTopicIncludingDeleted(id)->name);
+  std::erase_if(topics_, [&](const auto& entry) { return !names.contains(entry.first); });
+  const bool is_done = request.topics().empty() ? link_.is_finished() : topics_.empty();
+  if (!is_done && request.force()) {
+    copies_ = co_await local_.DescribeCopies(link_.id());
+    found_.warnings.push_back(
+        "groups may read records again, share groups from their oldest unfinished record on, and "
+        "the last transactions may be incomplete");
+    for (const auto& [name, topic] : topics_)
+      found_.warnings.push_back(DescribePossibleLoss(name, topic, copies_));
+  } else if (!is_done) {
+    co_await FindObstacles(request);
+  }
+  WarnOfDeniedWrites();
+  if (!is_done && found_.obstacles.empty() && !request.validate_only()) {
+    const absl::Status committed = co_await Commit(request);
+    if (ErrorCodeOf(committed) != v1::INVALID_UPDATE_VERSION) CO_RETURN_IF_ERROR(committed);
+    if (!committed.ok()) found_.obstacles.emplace_back(committed.message());
+  }
+  v1::PromoteLinkResponse response;
+  found_.AddTo(response);
+  if (found_.obstacles.empty()) response.mutable_topics()->Add(names.begin(), names.end());
+  response.set_groups(static_cast<int32_t>(after_.groups.size()));
+  co_return response;
+}
+
+Future<absl::StatusOr<v1::MoveLinkGroupsResponse>> MirrorPromotion::MoveGroups(
+    v1::MoveLinkGroupsRequest request) {
+  if (request.groups().empty()) co_return MakeError(v1::INVALID_REQUEST, "name at least one group");
+  if (link_.is_finished())
+    co_return MakeError(v1::POLICY_VIOLATION,
+                        "the link has promoted all its topics, and copies no offsets any more. "
+                        "Start the consumers in this cluster");
+  if (co_await ObserveTwice()) {
+    for (const std::string& group : request.groups()) CheckGroup(group, /*accepts_repeats=*/false);
+    // The groups may have offsets in a topic that the link had not found when this attempt began.
+    const auto omissions = co_await SyncTopics(Ends());
+    if (omissions.ok()) CheckNewTopics(*omissions);
+    if (!omissions.ok()) found_.obstacles.emplace_back(omissions.status().message());
+    // The link does not change the ACLs of a group after it has moved.
+    const auto acls = co_await SyncAcls(Ends(), after_.groups);
+    if (!acls.ok()) found_.obstacles.emplace_back(acls.status().message());
+    if (acls.ok()) found_.warnings.insert(found_.warnings.end(), acls->begin(), acls->end());
+  }
+  v1::MoveLinkGroupsResponse response;
+  found_.AddTo(response);
+  co_return response;
+}
+
+void MirrorPromotion::CheckGroup(const std::string& name, bool accepts_repeats) {
+  found_.CheckGroup(name, before_.groups, after_.groups, after_.ends);
+  if (!after_.groups.contains(name)) return;
+  const MirroredGroup& group = after_.groups.at(name);
+  found_.CheckGroupStart(name, group, topics_, after_.ends, local_.image().links());
+  if (!group.is_share_group) return;
+  found_.CheckFinishedRecords(name, group, accepts_repeats);
+  if (local_.image().ConfigsOfGroup(name).empty())
+    found_.warnings.push_back(DescribeMissingGroupSettings(name));
+}
+
+Future<absl::Status> MirrorPromotion::Observe(Observation& observation) {
+  CO_RETURN_IF_ERROR(co_await (*source_)->RefreshFromAll());
+  CO_ASSIGN_OR_RETURN(observation.groups, co_await SyncOffsets(Ends(), topics_, before_.groups,
+                                                               /*requires_stable=*/true));
+  observation.ends = co_await ReadSourceEnds(**source_, topics_);
+  co_return absl::OkStatus();
+}
+
+Future<bool> MirrorPromotion::ObserveTwice() {
+  absl::Status observed = source_.status();
+  if (link_.settings().is_paused())
+    observed = MakeError(v1::NOT_READY, "the link is paused; run 'conclave link resume ",
+                         link_.name(), "'");
+  if (observed.ok()) observed = co_await Observe(before_);
+  if (observed.ok()) {
+    co_await Delay(executor_, Duration::Seconds(1));
+    observed = co_await Observe(after_);
+  }
+  if (!observed.ok()) found_.obstacles.emplace_back(observed.message());
+  co_return observed.ok();
+}
+
+Future<bool> MirrorPromotion::FindObstacles(const v1::PromoteLinkRequest& request) {
+  if (!co_await ObserveTwice()) co_return false;
+  const absl::Status synced = co_await SyncTheRest(request.topics().empty());
+  if (!synced.ok()) found_.obstacles.emplace_back(synced.message());
+  copies_ = co_await local_.DescribeCopies(link_.id());
+  // This is the last request to the source before the promotion, so producers have little time to
+  // write records that the mirror misses.
+  after_.ends = co_await ReadSourceEnds(**source_, topics_);
+  std::set<std::string> groups;
+  for (const Observation* each : {&before_, &after_}) {
+    for (const auto& [name, group] : each->groups) groups.insert(name);
+  }
+  for (const std::string& name : request.ignored_groups()) {
+    groups.erase(name);
+    if (after_.groups.contains(name) && after_.groups.at(name).is_share_group)
+      found_.warnings.push_back(absl::StrCat("the ignored share group ", SourceText(name),
+                                             " may skip or repeat records. Check it with 'conclave "
+                                             "group describe' before you start its workers"));
+  }
+  for (const std::string& name : groups) CheckGroup(name, request.accepts_repeats());
+  for (const auto& [name, topic] : topics_)
+    found_.CheckTopic(name, topic, before_.ends.at(name), after_.ends.at(name), copies_,
+                      local_.image().links());
+  co_return co_await NameOpenTransactions();
+}
+
+void MirrorPromotion::CheckNewTopics(const TopicOmissions& omissions) {
+  for (const std::string& name : SelectedTopics(local_.image(), link_, *(*source_)->metadata())) {
+    if (!topics_.contains(name) && !omissions.topics.contains(name))
+      found_.obstacles.push_back(absl::StrCat("topic ", name, " is new, and is not copied yet"));
+  }
+}
+
+Future<absl::Status> MirrorPromotion::SyncTheRest(bool promotes_all) {
+  CO_ASSIGN_OR_RETURN(const TopicOmissions omissions, co_await SyncTopics(Ends()));
+  for (const auto& [name, why] : omissions.topics) {
+    if (promotes_all || topics_.contains(name))
+      found_.obstacles.push_back(
+          absl::StrCat("topic ", name, " does not follow the source: ", why));
+  }
+  if (promotes_all) CheckNewTopics(omissions);
+  CO_ASSIGN_OR_RETURN(found_.warnings, co_await SyncAcls(Ends(), after_.groups));
+  found_.warnings.insert(found_.warnings.end(), omissions.settings.begin(),
+                         omissions.settings.end());
+  co_return absl::OkStatus();
+}
+
+Future<bool> MirrorPromotion::NameOpenTransactions() {
+  int remaining = 10;
+  for (const auto& topic : after_.ends) {
+    const auto open = std::ranges::find_if(topic.second, [](const SourceEnd& end) {
+      return end.bounds.ok() && end.bounds->stable_end < end.bounds->end;
+    });
+    if (open == topic.second.end() || remaining-- <= 0) continue;
+    for (const int64_t producer : co_await FindOpenProducers(**source_, *open->leader))
+      found_.obstacles.push_back(absl::StrCat(co_await DescribeProducer(**source_, producer),
+                                              " has an open transaction in topic ", topic.first,
+                                              " at the source"));
+  }
+  co_return true;
+}
+
+// An operator may have denied writes at the source only to stop its producers.
+void MirrorPromotion::WarnOfDeniedWrites() {
+  const LinkState& links = local_.image().links();
+  if (links.Find(link_.id()) == nullptr) return;
+  for (const v1::Acl& acl : links.AclsOf(link_.id()).ToList()) {
+    if (acl.deny() && acl.operation() == v1::ACL_OPERATION_WRITE &&
+        acl.resource_type() == v1::RESOURCE_TYPE_TOPIC && topics_.contains(acl.name()))
+      found_.warnings.push_back(absl::StrCat(
+          "the link has copied the ACL '", ToText(acl),
+          "'. If it was meant only for the source, remove it here after the promotion"));
+  }
+}
+
+Future<absl::Status> MirrorPromotion::Commit(const v1::PromoteLinkRequest& request) {
+  CHECK(found_.obstacles.empty() && !request.validate_only());
+  v1::UpdateLinkRequest update;
+  update.set_link_id(link_.id());
+  v1::UpdateLinkRequest::Promotion& promotion = *update.mutable_promotion();
+  promotion.set_is_forced(request.force());
+  promotion.set_finishes(request.topics().empty());
+  std::set<TopicId> promoted;
+  for (const auto& [name, topic] : topics_) promoted.insert(topic.id);
+  for (const TopicId id : promoted) promotion.add_topic_ids(id.ToBytes());
+  const auto is_promoted = [&](const auto& entry) { return promoted.contains(entry.first.topic); };
+  for (const auto& copy : copies_) {
+    if (is_promoted(copy)) (*promotion.add_partitions() = copy.second).clear_problem();
+  }
+  CO_RETURN_IF_ERROR((co_await local_.Update(std::move(update))).status());
+  // Producers do not retry after a refusal, so the leaders should know of the promotion first.
+  const MonotonicTime deadline = executor_.clock().Now() + Duration::Seconds(2);
+  while (std::ranges::any_of(co_await local_.DescribeCopies(link_.id()), is_promoted) &&
+         executor_.clock().Now() < deadline)
+    co_await Delay(executor_, Duration::Milliseconds(20));
+  co_return absl::OkStatus();
+}
+
+}  // namespace conclave::link

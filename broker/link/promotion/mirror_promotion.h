@@ -1,0 +1,78 @@
+#ifndef CONCLAVE_BROKER_LINK_PROMOTION_MIRROR_PROMOTION_H_
+#define CONCLAVE_BROKER_LINK_PROMOTION_MIRROR_PROMOTION_H_
+
+#include <memory>
+#include <utility>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "broker/link/promotion/promotion_obstacles.h"
+#include "broker/link/source/source_client.h"
+#include "broker/link/sync/destination_cluster.h"
+#include "broker/link/sync/offset_sync.h"
+#include "broker/link/sync/source_ends.h"
+#include "broker/link/sync/topic_sync.h"
+#include "common/base/executor/executor.h"
+#include "common/base/executor/future.h"
+#include "common/base/types/strong_int.h"
+#include "common/data/link/linked_topics.h"
+#include "conclave/v1/link.pb.h"
+#include "conclave/v1/link_records.pb.h"
+
+namespace conclave::link {
+
+// One attempt to promote mirror topics (make them writable), or to move groups from the source
+// cluster to this cluster; link.proto has the rules. If the source cluster fails, the call still
+// succeeds, and lists the failure in `obstacles` (the reasons that block the promotion).
+//
+// Not thread-safe. It must outlive its future, and the references must outlive it.
+class MirrorPromotion {
+ public:
+  // `source` is an error if the broker cannot connect to the source cluster. A forced promotion
+  // works without the source.
+  MirrorPromotion(v1::LinkRecord link, absl::StatusOr<std::unique_ptr<SourceClient>> source,
+                  DestinationCluster& local, Executor& executor)
+      : link_(std::move(link)),
+        source_(std::move(source)),
+        local_(local),
+        executor_(executor),
+        topics_(CopiedTopicsOf(local.image(), link_.id())) {}
+
+  Future<absl::StatusOr<v1::PromoteLinkResponse>> Promote(v1::PromoteLinkRequest request);
+  Future<absl::StatusOr<v1::MoveLinkGroupsResponse>> MoveGroups(v1::MoveLinkGroupsRequest request);
+
+ private:
+  struct Observation {
+    MirroredGroups groups;
+    SourceEnds ends;
+  };
+
+  LinkClusters Ends() const { return {link_, **source_, local_}; }
+  // Copies the group offsets and reads the source's end offsets, twice, to detect clients that are
+  // still active there. Returns false if a problem blocks the promotion.
+  Future<bool> ObserveTwice();
+  Future<absl::Status> Observe(Observation& observation);
+  Future<bool> FindObstacles(const v1::PromoteLinkRequest& request);
+  // Copies the settings and the ACLs a last time.
+  Future<absl::Status> SyncTheRest(bool promotes_all);
+  Future<bool> NameOpenTransactions();
+  void CheckGroup(const std::string& name, bool accepts_repeats);
+  void CheckNewTopics(const TopicOmissions& omissions);
+  void WarnOfDeniedWrites();
+  Future<absl::Status> Commit(const v1::PromoteLinkRequest& request);
+
+  const v1::LinkRecord link_;
+  const absl::StatusOr<std::unique_ptr<SourceClient>> source_;
+  DestinationCluster& local_;
+  Executor& executor_;
+  // The topics of the attempt that are not promoted yet.
+  LinkedTopics topics_;
+  Observation before_;
+  Observation after_;
+  MirrorReports copies_;
+  PromotionObstacles found_;
+};
+
+}  // namespace conclave::link
+
+#endif  // CONCLAVE_BROKER_LINK_PROMOTION_MIRROR_PROMOTION_H_

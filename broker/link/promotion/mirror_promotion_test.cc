@@ -1,0 +1,124 @@
+#include "broker/link/promotion/mirror_promotion.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <cstdint>
+#include <optional>
+
+#include "broker/link/testing/memory_source.h"
+#include "common/base/error/error.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/data/feature/release.h"
+#include "common/data/metadata/image.h"
+#include "common/data/metadata/testing.h"
+#include "glog/logging.h"
+
+namespace conclave::link {
+namespace {
+
+using testing::Contains;
+using testing::HasSubstr;
+
+// The test plays the destination cluster, which has all three records of topic "t".
+class MirrorPromotionTest : public testing::Test, public DestinationCluster {
+ protected:
+  MirrorPromotionTest() {
+    using namespace metadata_testing;
+    Replay(BatchOf()
+               .Cluster(ClusterId::FromRandom(1, 1))
+               .Register(1)
+               .Fenced(1, 1, false)
+               .Topic(TopicNumber(1), "t")
+               .Whole(TopicNumber(1), 0, PartitionOn({1})));
+    BatchOf upgrade;
+    v1::FeatureLevelRecord& level = *upgrade.Add().mutable_feature_level();
+    level.set_feature_level(kShareLevel);
+    level.set_required_level(kShareLevel);
+    Replay(upgrade);
+    BatchOf batch;
+    *batch.Add().mutable_link() = MemorySource::Link();
+    v1::LinkedTopicRecord& topic = *batch.Add().mutable_linked_topic();
+    topic.set_topic_id(TopicNumber(1).ToBytes());
+    topic.set_link_id(1);
+    Replay(batch);
+    source_.values = "abc";
+    report_.set_copied_end(3);
+    report_.set_agreed_source_epoch(0);
+    report_.set_is_replicated(true);
+  }
+  void Replay(const metadata_testing::BatchOf& batch) {
+    ASSERT_EQ(image_.Apply({image_.position().index + 1, Term(1)}, batch.batch()),
+              absl::OkStatus());
+  }
+  template <class Response, class Request>
+  Response Attempt(Future<absl::StatusOr<Response>> (MirrorPromotion::*method)(Request),
+                   const Request& request) {
+    absl::StatusOr<std::unique_ptr<SourceClient>> client = source_.NewClient();
+    if (!has_login_) client = MakeError(v1::NOT_READY, "no login");
+    MirrorPromotion promotion(MemorySource::Link(), std::move(client), *this, source_.executor);
+    auto response = (promotion.*method)(request);
+    while (!response.is_ready()) CHECK(source_.scheduler.RunOne());
+    return response.Take().value();
+  }
+  v1::PromoteLinkResponse Promote() { return Attempt(&MirrorPromotion::Promote, request_); }
+
+  const MetadataImage& image() const override { return image_; }
+  Future<absl::StatusOr<v1::UpdateLinkResponse>> Update(v1::UpdateLinkRequest request) override {
+    if (request.has_promotion()) promoted_ = request.promotion();
+    v1::UpdateLinkResponse response;
+    while (response.results_size() < request.topics_size()) response.add_results();
+    co_return response;
+  }
+  Future<MirrorReports> DescribeCopies(uint64_t) override {
+    co_return MirrorReports{{{metadata_testing::TopicNumber(1), PartitionIndex(0)}, report_}};
+  }
+  Future<absl::StatusOr<v1::CopyOffsetsResponse>> CopyOffsets(v1::CopyOffsetsRequest) override {
+    co_return MakeError(v1::INVALID_REQUEST, "the source has no groups");
+  }
+
+  MemorySource source_;
+  MetadataImage image_;
+  v1::CopyReport report_;
+  bool has_login_ = true;
+  v1::PromoteLinkRequest request_;
+  std::optional<v1::UpdateLinkRequest::Promotion> promoted_;
+};
+
+TEST_F(MirrorPromotionTest, PromotesACompleteMirrorUnlessItOnlyValidates) {
+  request_.set_validate_only(true);
+  EXPECT_THAT(Promote().obstacles(), testing::IsEmpty());
+  EXPECT_FALSE(promoted_);
+  request_.set_validate_only(false);
+  EXPECT_THAT(Promote().topics(), testing::ElementsAre("t"));
+  EXPECT_EQ(promoted_.value().partitions(0).copied_end(), 3);
+}
+
+TEST_F(MirrorPromotionTest, WaitsForTheProducersAndThenForTheirLastRecords) {
+  source_.executor.PostAfter(Duration::Seconds(1), [this] { source_.values += "d"; });
+  EXPECT_THAT(Promote().obstacles(), Contains(HasSubstr("producers still write")));
+  EXPECT_THAT(Promote().obstacles(), Contains(HasSubstr("the source at offset 4")));
+  EXPECT_FALSE(promoted_);
+}
+
+TEST_F(MirrorPromotionTest, OnlyAForcedPromotionNeedsNoSource) {
+  has_login_ = false;
+  EXPECT_THAT(Promote().obstacles(), Contains("no login"));
+  EXPECT_FALSE(promoted_);
+  request_.set_force(true);
+  EXPECT_FALSE(Promote().warnings().empty());
+  EXPECT_TRUE(promoted_.value().is_forced());
+}
+
+TEST_F(MirrorPromotionTest, TopicsAndGroupsWaitForANewTopicOfTheSource) {
+  source_.topics.push_back("u");
+  EXPECT_THAT(Promote().obstacles(), Contains(HasSubstr("topic u is new")));
+  v1::MoveLinkGroupsRequest move;
+  move.add_groups("g");
+  EXPECT_THAT(Attempt(&MirrorPromotion::MoveGroups, move).obstacles(),
+              Contains(HasSubstr("topic u is new")));
+}
+
+}  // namespace
+}  // namespace conclave::link

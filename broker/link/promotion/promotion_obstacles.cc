@@ -1,0 +1,202 @@
+#include "broker/link/promotion/promotion_obstacles.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+
+#include "absl/strings/str_cat.h"
+#include "broker/link/source/source_metadata.h"
+#include "common/base/bytes/printable.h"
+#include "common/base/types/ids.h"
+#include "common/data/link/copy_reports.h"
+#include "common/data/metadata/partition.h"
+#include "conclave/v1/link_reports.pb.h"
+
+namespace conclave::link {
+namespace {
+
+std::string WhyNotComplete(const SourceEnd& before, const SourceEnd& after,
+                           const v1::CopyReport* copy) {
+  for (const SourceEnd* end : {&before, &after}) {
+    if (!end->bounds.ok()) return std::string(end->bounds.status().message());
+  }
+  if (after.bounds->end != before.bounds->end)
+    return "producers still write to the source; stop them";
+  if (after.bounds->stable_end < after.bounds->end)
+    return absl::StrCat("the source has an open transaction at offset ",
+                        after.bounds->stable_end.value(), "; wait for its end or its timeout");
+  // Producers may be waiting for the election, so an unchanged log end does not show that they have
+  // stopped.
+  if (after.leader->epoch != before.leader->epoch)
+    return "the source has just elected a new leader";
+  if (copy == nullptr) return "its leader in this cluster has not answered";
+  if (!copy->problem().empty()) return copy->problem();
+  if (!copy->has_agreed_source_epoch() || copy->agreed_source_epoch() != after.leader->epoch)
+    return "its leader has not compared its log with the source yet";
+  if (copy->copied_end() != after.bounds->end.value())
+    return absl::StrCat("the copy ends at offset ", copy->copied_end(),
+                        ", and the source at offset ", after.bounds->end.value(),
+                        copy->bytes_per_second() == 0
+                            ? ". If the copy does not grow, compaction may have removed the last "
+                              "records at the source; write one more record there"
+                            : "");
+  return copy->is_replicated() ? "" : "too few replicas in this cluster have all records";
+}
+
+bool HaveSameCommits(const MirroredGroup& a, const MirroredGroup& b) {
+  return std::ranges::equal(a.positions, b.positions, [](const auto& x, const auto& y) {
+    return x.first == y.first && x.second.at_source == y.second.at_source;
+  });
+}
+
+std::string WhyNotStopped(const std::string& name, const MirroredGroups& before,
+                          const MirroredGroups& after) {
+  for (const MirroredGroups* groups : {&after, &before}) {
+    const auto group = groups->find(name);
+    if (group == groups->end())
+      return "the source does not list it with offsets in linked topics, or the link does not "
+             "select it";
+    if (group->second.has_members_at_source) return "it has members at the source; stop them";
+    if (!group->second.error.ok()) return std::string(group->second.error.message());
+  }
+  return HaveSameCommits(before.at(name), after.at(name))
+             ? ""
+             : "it still commits offsets at the source; stop its consumers";
+}
+
+}  // namespace
+
+void PromotionObstacles::CheckTopic(const std::string& name, const LinkedTopic& topic,
+                                    const std::vector<SourceEnd>& before,
+                                    const std::vector<SourceEnd>& after,
+                                    const MirrorReports& copies, const LinkState& links) {
+  if (std::max(before.size(), after.size()) > static_cast<size_t>(topic.partitions))
+    return obstacles.push_back(
+        absl::StrCat("topic ", name, " has more partitions at the source than here"));
+  for (size_t i = 0; i < after.size(); ++i) {
+    const PartitionId id{topic.id, PartitionIndex(static_cast<int32_t>(i))};
+    const std::string why =
+        IsStopped(links.CopyOf(id).state())
+            ? "the copy has stopped: " + links.CopyOf(id).problem()
+            : WhyNotComplete(before[i], after[i], copies.contains(id) ? &copies.at(id) : nullptr);
+    if (!why.empty()) return obstacles.push_back(absl::StrCat(name, "-", i, ": ", why));
+    const std::string missing =
+        DescribeMissingStart(name, links.CopyOf(id), after[i].bounds->start.value());
+    if (!missing.empty()) warnings.push_back(missing);
+  }
+}
+
+void PromotionObstacles::CheckGroupStart(const std::string& name, const MirroredGroup& group,
+                                         const LinkedTopics& topics, const SourceEnds& ends,
+                                         const LinkState& links) {
+  for (const auto& [key, position] : group.positions) {
+    const std::vector<SourceEnd>& partitions = ends.at(key.first);
+    const auto index = static_cast<size_t>(key.second);
+    if (position.has_moved || index >= partitions.size() || !partitions[index].bounds.ok())
+      continue;
+    const std::string missing = DescribeMissingStart(
+        key.first, links.CopyOf({topics.at(key.first).id, PartitionIndex(key.second)}),
+        std::max(position.at_source, partitions[index].bounds->start.value()));
+    if (!missing.empty())
+      return obstacles.push_back(
+          absl::StrCat("group ", SourceText(name), " would skip records: ", missing));
+  }
+}
+
+void PromotionObstacles::CheckGroup(const std::string& name, const MirroredGroups& before,
+                                    const MirroredGroups& after, const SourceEnds& ends) {
+  const std::string named = absl::StrCat("group ", SourceText(name), ": ");
+  if (const std::string why = WhyNotStopped(name, before, after); !why.empty())
+    return obstacles.push_back(named + why);
+  const MirroredGroup& group = after.at(name);
+  bool has_warned = false;
+  for (const auto& [key, position] : group.positions) {
+    const std::vector<SourceEnd>& partitions = ends.at(key.first);
+    // Kafka keeps an offset whose partition does not exist, or that is beyond the end.
+    if (static_cast<size_t>(key.second) >= partitions.size()) continue;
+    const auto& bounds = partitions[static_cast<size_t>(key.second)].bounds;
+    const int64_t wanted =
+        std::min(position.at_source, bounds.ok() ? bounds->end.value() : INT64_MAX);
+    if (position.here == wanted) continue;
+    const std::string where = absl::StrCat(key.first, "-", key.second);
+    if (!position.has_moved) {
+      return obstacles.push_back(absl::StrCat(
+          named, "its offset ", wanted, " in ", where, " is not copied yet",
+          group.has_members_here
+              ? ", because the group has members in this cluster; stop them for a moment"
+              : "; see 'conclave link status'"));
+    }
+    // Kafka's share consumers skip to the end if they start here before the first copied offset.
+    const bool may_have_skipped = !group.has_members_here || group.is_share_group;
+    if (position.here > wanted && may_have_skipped && !std::exchange(has_warned, true))
+      warnings.push_back(
+          named +
+          "it continues at the offsets that it has committed in this cluster. That is right if it "
+          "has moved. After a mere trial, set them with 'conclave offsets set'");
+    if (position.here > wanted || std::exchange(has_warned, true)) continue;
+    warnings.push_back(absl::StrCat(named, "it has moved, but has read further at the source. In ",
+                                    where, " it reads the offsets ", position.here.value_or(0),
+                                    " to ", wanted - 1, " again"));
+  }
+}
+
+void PromotionObstacles::CheckFinishedRecords(const std::string& name, const MirroredGroup& group,
+                                              bool accepts_repeats) {
+  if (group.has_members_at_source) return;
+  bool must_wait = false;
+  for (const auto& [key, position] : group.positions) {
+    if (position.finished_after == 0) continue;
+    const bool is_obstacle = !accepts_repeats && !position.has_moved;
+    must_wait |= is_obstacle;
+    (is_obstacle ? obstacles : warnings)
+        .push_back(
+            absl::StrCat("share group ", SourceText(name), " may repeat finished records of ",
+                         key.first, "-", key.second, " (",
+                         position.finished_after ? absl::StrCat("up to ", *position.finished_after)
+                                                 : "the source does not report their number",
+                         ")"));
+  }
+  if (must_wait)
+    obstacles.push_back(
+        absl::StrCat("a link copies only the start offsets of share group ", SourceText(name),
+                     ". Stop the producers, and let the workers finish all records at the source; "
+                     "or run 'conclave link promote --accept-repeats'"));
+}
+
+std::vector<std::string> PromotionObstacles::Shortened(std::vector<std::string> texts) {
+  constexpr size_t kMaxTexts = 100;
+  if (texts.size() > kMaxTexts) {
+    texts[kMaxTexts - 1] = absl::StrCat("and ", texts.size() - kMaxTexts + 1, " more");
+    texts.resize(kMaxTexts);
+  }
+  for (std::string& text : texts) text = Printable(text);
+  return texts;
+}
+
+std::string DescribeMissingGroupSettings(const std::string& name) {
+  return absl::StrCat("a link does not copy the settings of share group ", SourceText(name),
+                      ", such as its topic for dead letters. Set them with 'conclave config set "
+                      "--group' before you start its workers here");
+}
+
+std::string DescribePossibleLoss(const std::string& name, const LinkedTopic& topic,
+                                 const MirrorReports& copies) {
+  int64_t lag = 0;
+  int64_t lag_ms = 0;
+  int unknown = 0;
+  for (int32_t i = 0; i < topic.partitions; ++i) {
+    const auto copy = copies.find({topic.id, PartitionIndex(i)});
+    unknown += copy == copies.end() || !copy->second.has_caught_up();
+    if (copy == copies.end()) continue;
+    lag += LagOf(copy->second);
+    lag_ms = std::max(lag_ms, copy->second.lag_ms());
+  }
+  const std::string known = absl::StrCat("topic ", name, " lacks ", lag,
+                                         " offsets that the source has reported, and may lack ");
+  if (unknown == 0) return absl::StrCat(known, "the records of the last ", lag_ms / 1000 + 1, " s");
+  return absl::StrCat(known, "any number of records in ", unknown,
+                      " partitions whose present leaders have never caught up. If such a partition "
+                      "is being repaired or taken over, it may also lose its last transactions");
+}
+
+}  // namespace conclave::link

@@ -1,0 +1,101 @@
+#include "broker/link/sync/link_metadata_sync.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "broker/link/source/source_metadata.h"
+#include "broker/link/sync/acl_sync.h"
+#include "broker/link/sync/source_ends.h"
+#include "broker/link/sync/topic_sync.h"
+#include "common/base/clock/clock.h"
+#include "common/base/error/coroutine_macros.h"
+#include "common/base/error/error.h"
+#include "common/base/executor/task_host.h"
+#include "common/data/link/linked_topics.h"
+#include "glog/logging.h"
+
+namespace conclave::link {
+
+Future<bool> LinkMetadataSync::Run() {
+  const Clock& clock = executor_.clock();
+  while (const v1::LinkRecord* found = local_.image().links().Find(link_)) {
+    const v1::LinkRecord link = *found;
+    const MonotonicTime begin = clock.Now();
+    const absl::Status result = co_await RunRound(link);
+    if (retries_.Note(result, clock.Now()))
+      LOG(WARNING) << "link " << link.name()
+                   << " cannot follow its source, and keeps trying: " << result.message();
+    // The rounds for a large source take longer, and must not keep that source busy.
+    const Duration pause =
+        std::clamp((clock.Now() - begin) * 5, Duration::Seconds(1), Duration::Seconds(10));
+    co_await Delay(
+        executor_,
+        result.ok() ? pause : std::max(retries_.Pause(clock.Now()), Duration::Milliseconds(500)));
+  }
+  co_return true;
+}
+
+Future<absl::Status> LinkMetadataSync::RunRound(v1::LinkRecord link) {
+  if (link.is_finished()) {
+    groups_.clear();
+    omissions_.clear();
+  }
+  if (link.settings().is_paused() && link.promoted_topics().empty()) co_return absl::OkStatus();
+  if (source_ == nullptr || !source_->Serves(link)) {
+    CO_ASSIGN_OR_RETURN(source_, open_(link));
+  }
+  CO_RETURN_IF_ERROR(co_await source_->Refresh());
+  late_writes_ =
+      co_await FindLateWrites(*source_, LinkedTopicsOf(local_.image(), link_), late_writes_);
+  if (link.settings().is_paused()) co_return absl::OkStatus();
+  if (!link.is_finished()) CO_RETURN_IF_ERROR(co_await CopyAll({link, *source_, local_}));
+  succeeded_at_ = executor_.clock().Now();
+  co_return absl::OkStatus();
+}
+
+Future<absl::Status> LinkMetadataSync::CopyAll(const LinkClusters& ends) {
+  const auto topics = co_await SyncTopics(ends);
+  const auto groups = co_await SyncOffsets(ends, CopiedTopicsOf(local_.image(), link_), groups_,
+                                           /*requires_stable=*/false);
+  const auto acls = co_await SyncAcls(ends, groups.value_or(MirroredGroups()));
+  if (groups.ok()) groups_ = *groups;
+  if (topics.ok()) {
+    omissions_.clear();
+    for (const auto& [name, why] : topics->topics)
+      omissions_.push_back(absl::StrCat("topic ", name, " does not follow the source: ", why));
+    omissions_.insert(omissions_.end(), topics->settings.begin(), topics->settings.end());
+    if (acls.ok()) omissions_.insert(omissions_.end(), acls->begin(), acls->end());
+  }
+  for (const absl::Status& step : {topics.status(), groups.status(), acls.status()})
+    CO_RETURN_IF_ERROR(step);
+  for (const auto& [name, group] : groups_) {
+    if (!group.error.ok())
+      co_return MakeError(v1::NOT_READY, "group ", SourceText(name), ": ", group.error.message());
+  }
+  co_return absl::OkStatus();
+}
+
+v1::LinkSyncReport LinkMetadataSync::Report() const {
+  const MonotonicTime now = executor_.clock().Now();
+  v1::LinkSyncReport report;
+  if (succeeded_at_) report.set_age_ms((now - *succeeded_at_).milliseconds());
+  retries_.AddTo(report, now);
+  for (size_t i = 0; i < std::min<size_t>(omissions_.size(), 100); ++i)
+    report.add_omissions(omissions_[i]);
+  report.mutable_late_writes()->Add(late_writes_.begin(), late_writes_.end());
+  for (const auto& [name, group] : groups_) {
+    if (report.groups_size() == 1000) break;
+    if (!group.error.ok()) continue;
+    v1::LinkedGroup& listed = *report.add_groups();
+    listed.set_name(SourceText(name));
+    listed.set_has_members_at_source(group.has_members_at_source);
+    listed.set_has_moved(group.HasMoved());
+    listed.set_differing_partitions(
+        static_cast<int32_t>(std::ranges::count_if(group.positions, [](const auto& entry) {
+          return !entry.second.has_moved && entry.second.here != entry.second.at_source;
+        })));
+  }
+  return report;
+}
+
+}  // namespace conclave::link

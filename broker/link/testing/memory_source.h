@@ -1,0 +1,139 @@
+#ifndef CONCLAVE_BROKER_LINK_TESTING_MEMORY_SOURCE_H_
+#define CONCLAVE_BROKER_LINK_TESTING_MEMORY_SOURCE_H_
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "broker/link/connection/source_network.h"
+#include "broker/link/source/source_client.h"
+#include "broker/link/testing/source_batches.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/executor/executor.h"
+#include "common/base/executor/lifetime.h"
+#include "common/base/types/time.h"
+#include "common/data/kafka/frame.h"
+#include "common/data/kafka/messages/api_versions.h"
+#include "common/data/kafka/messages/describe_configs.h"
+#include "common/data/kafka/messages/fetch.h"
+#include "common/data/kafka/messages/list_groups.h"
+#include "common/data/kafka/messages/list_offsets.h"
+#include "common/data/kafka/messages/metadata.h"
+#include "common/data/kafka/reader.h"
+#include "common/network/transport/transport.h"
+#include "common/testing/sim/sim_clock.h"
+#include "common/testing/sim/sim_executor.h"
+#include "common/testing/sim/sim_scheduler.h"
+
+namespace conclave::link {
+
+// The source of a link for unit tests: one broker that speaks Kafka's protocol in virtual time.
+// Each of its topics has one partition with the same records, one for each character of `values`.
+class MemorySource : public SourceNetwork {
+ public:
+  static v1::LinkRecord Link() {
+    v1::LinkRecord link;
+    link.set_name("link");
+    link.set_id(1);
+    link.add_bootstrap("source:9092");
+    link.mutable_settings()->set_acls(v1::LINK_ACLS_NONE);
+    return link;
+  }
+  std::unique_ptr<SourceClient> NewClient() {
+    return std::make_unique<SourceClient>(Link(), v1::LinkLogin(), *this, executor);
+  }
+  std::unique_ptr<Stream> Connect(const std::string&, const v1::LinkLogin&, Executor&,
+                                  StreamHandler* handler) override {
+    return std::make_unique<Connection>(*this, *handler);
+  }
+
+  SimScheduler scheduler;
+  SimClock clock{scheduler};
+  SimExecutor executor{scheduler, clock};
+  std::vector<std::string> topics = {"t"};
+  std::string values;
+  int64_t log_start = 0;
+  int32_t leader_epoch = 0;
+
+ private:
+  struct Connection : Stream {
+    Connection(MemorySource& source, StreamHandler& handler) : source(source), handler(handler) {}
+    void Send(Buffer frame) override {
+      source.executor.PostAfter(Duration::Milliseconds(20), lifetime.Guard([this, frame] {
+        handler.OnMessage(source.Serve(frame));
+      }));
+    }
+    size_t pending_bytes() const override { return 0; }
+    void SetReading(bool) override {}
+
+    MemorySource& source;
+    StreamHandler& handler;
+    Lifetime lifetime;
+  };
+
+  Buffer Serve(const Buffer& frame) const {
+    kafka::Reader in(frame);
+    kafka::RequestHeader header;
+    EXPECT_TRUE(kafka::ReadRequestHeader(in, header).ok());
+    Buffer answer;
+    const auto serve = [&]<class Request>(Request request) {
+      typename Request::Response response;
+      if (header.api_key != static_cast<int16_t>(response.kKey)) return false;
+      EXPECT_TRUE(kafka::ReadMessage(in, header.api_version, request).ok());
+      Answer(request, response);
+      answer = kafka::WriteResponse(header.api_version, header.correlation_id, response);
+      return true;
+    };
+    EXPECT_TRUE(serve(kafka::ApiVersionsRequest()) || serve(kafka::MetadataRequest()) ||
+                serve(kafka::ListOffsetsRequest()) || serve(kafka::FetchRequest()) ||
+                serve(kafka::DescribeConfigsRequest()) || serve(kafka::ListGroupsRequest()))
+        << header.api_key;
+    return answer;
+  }
+  void Answer(const kafka::ApiVersionsRequest&, kafka::ApiVersionsResponse& response) const {
+    for (int16_t key = 0; key < 64; ++key) response.api_keys.push_back({key, 0, 12});
+  }
+  void Answer(const kafka::MetadataRequest&, kafka::MetadataResponse& response) const {
+    response.cluster_id = "source";
+    response.brokers.emplace_back().host = "source";
+    response.brokers[0].port = 9092;
+    for (const std::string& name : topics) {
+      response.topics.emplace_back().name = name;
+      response.topics.back().partitions.emplace_back().leader_epoch = leader_epoch;
+    }
+  }
+  void Answer(const kafka::ListOffsetsRequest& request,
+              kafka::ListOffsetsResponse& response) const {
+    for (const auto& topic : request.topics) {
+      response.topics.emplace_back().name = topic.name;
+      response.topics.back().partitions.emplace_back().offset =
+          topic.partitions[0].timestamp == -2 ? log_start : std::ssize(values);
+    }
+  }
+  void Answer(const kafka::FetchRequest& request, kafka::FetchResponse& response) const {
+    const auto& asked = request.topics[0].partitions[0];
+    response.responses.emplace_back().topic = request.topics[0].topic;
+    auto& partition = response.responses[0].partitions.emplace_back();
+    partition.log_start_offset = log_start;
+    partition.last_stable_offset = partition.high_watermark = std::ssize(values);
+    if (asked.current_leader_epoch != leader_epoch)
+      partition.error_code = kafka::ErrorCode::kFencedLeaderEpoch;
+    for (int64_t at = std::max(asked.fetch_offset, log_start); at < std::ssize(values); ++at)
+      partition.records.Append(BatchOfValues(at, values.substr(static_cast<size_t>(at), 1)).bytes);
+  }
+  void Answer(const kafka::DescribeConfigsRequest& request,
+              kafka::DescribeConfigsResponse& response) const {
+    for (const auto& each : request.resources)
+      response.results.emplace_back().resource_name = each.resource_name;
+  }
+  void Answer(const kafka::ListGroupsRequest&, kafka::ListGroupsResponse&) const {}
+};
+
+}  // namespace conclave::link
+
+#endif  // CONCLAVE_BROKER_LINK_TESTING_MEMORY_SOURCE_H_

@@ -1,0 +1,46 @@
+#include "broker/partition/disk/free_space_monitor.h"
+
+#include <glog/logging.h>
+
+#include "common/base/error/error.h"
+
+namespace conclave::broker {
+
+void FreeSpaceMonitor::AboutToWrite(uint64_t bytes) {
+  written_since_refresh_ += bytes;
+  if (min_bytes_ > 0 && written_since_refresh_ >= min_bytes_ / 8 / shards_) Refresh();
+}
+
+void FreeSpaceMonitor::Refresh() {
+  written_since_refresh_ = 0;
+  const auto free = fs_.FreeBytes(directory_);
+  failure_ = free.status();
+  if (!free.ok()) return;
+  free_bytes_ = *free;
+  const uint64_t min_for_new = reserved_bytes();
+  status_for_new_replica_ =
+      *free >= min_for_new
+          ? absl::OkStatus()
+          : MakeError(v1::OUT_OF_RESOURCES, "the disk of ", directory_, " has ", *free,
+                      " bytes free. A new replica is copied only while at least ", min_for_new,
+                      " bytes are free (", kNewReplicaFactor,
+                      " times log.dir.free.bytes.min). Free some disk space, or move "
+                      "the partition elsewhere with 'conclave topic reassign'");
+  if (*free >= min_bytes_) {
+    if (!status_.ok()) {
+      LOG(WARNING) << "the disk of " << directory_ << " has " << *free
+                   << " bytes free: the broker accepts records again";
+    }
+    status_ = absl::OkStatus();
+    return;
+  }
+  const bool was_ok = status_.ok();
+  status_ =
+      MakeError(v1::OUT_OF_RESOURCES, "the disk of ", directory_, " has ", *free,
+                " bytes free. Records are accepted only while at least ", min_bytes_,
+                " bytes are free (log.dir.free.bytes.min). Free some disk space, or wait until "
+                "retention or compaction removes old records");
+  if (was_ok) LOG(ERROR) << Describe(status_);
+}
+
+}  // namespace conclave::broker

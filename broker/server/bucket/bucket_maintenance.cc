@@ -1,0 +1,106 @@
+#include "broker/server/bucket/bucket_maintenance.h"
+
+#include <set>
+#include <string>
+#include <utility>
+
+#include "broker/bucket/garbage_sweep.h"
+#include "broker/server/bucket/tier_writer_registry.h"
+#include "common/base/bytes/utf8.h"
+#include "common/base/clock/clock.h"
+#include "common/base/error/coroutine_macros.h"
+#include "common/base/error/error.h"
+#include "common/data/metadata/partition_tier.h"
+#include "common/network/bucket/ownership.h"
+#include "conclave/v1/bucket.pb.h"
+#include "conclave/v1/errors.pb.h"
+#include "conclave/v1/metadata_records.pb.h"
+#include "glog/logging.h"
+
+namespace conclave::broker {
+
+bool BucketMaintenance::AreOf(BrokerId broker, const MetadataImage& image) {
+  const v1::BucketRecord& bucket = image.bucket().record();
+  if (!image.bucket().is_set() || bucket.is_rehearsal() || bucket.is_restoring()) return false;
+  for (const auto& [id, state] : image.brokers()) {
+    if (!state.fenced) return id == broker;
+  }
+  return false;
+}
+
+bool BucketMaintenance::IsFree(Duty& duty, const char* what) {
+  constexpr Duration kPauseAfterError = Duration::Seconds(5);
+  const MonotonicTime now = session_.uploads().executor().clock().Now();
+  if (duty.running && duty.running->is_ready()) {
+    const absl::Status result = duty.running->Take();
+    duty.running.reset();
+    LOG_IF(WARNING, duty.last_result.ok() && !result.ok())
+        << "cannot " << what << "; the broker tries again: " << Describe(result);
+    duty.last_result =
+        result.ok() ? result
+                    : MakeError(ErrorCodeOf(result), "cannot ", what, ": ", result.message());
+    if (!result.ok()) duty.not_before = now + kPauseAfterError;
+  }
+  return !duty.running && now >= duty.not_before;
+}
+
+void BucketMaintenance::Tick(Duration interval) {
+  const bool is_owner = BucketOwnerOf(image_) != 0;
+  if (IsFree(backup_, is_owner ? "upload the metadata" : "claim the bucket")) {
+    backup_.running.emplace(is_owner ? uploader_.Update(interval) : Claim());
+  }
+  if (IsFree(purge_, "delete the objects of purged topics") && is_owner)
+    purge_.running.emplace(Purge(interval));
+}
+
+Future<absl::Status> BucketMaintenance::Claim() {
+  v1::ReportBucketRequest request;
+  *request.mutable_bucket() = image_.bucket().record();
+  bucket::Owner owner = OwnerIn(image_);
+  CO_ASSIGN_OR_RETURN(const auto present, co_await bucket::FindOwner(session_.uploads()));
+  if (!present || present->cluster != owner.cluster) {
+    co_return MakeError(
+        v1::POLICY_VIOLATION,
+        "the bucket does not belong to this cluster any more. Another cluster may have "
+        "been restored from it; see 'conclave bucket unset --help'");
+  }
+  owner.number = present->number;
+  if (present->quorum != owner.quorum) {
+    ++owner.number;
+    CO_RETURN_IF_ERROR(co_await bucket::ClaimBucket(session_.uploads(), owner));
+  }
+  request.mutable_bucket()->set_owner(owner.number.value());
+  request.mutable_bucket()->set_quorum_id(owner.quorum.ToBytes());
+  co_return co_await reports_.Report(std::move(request));
+}
+
+// The purge of a topic ends when a second listing, some time after the last deletion, is empty.
+Future<absl::Status> BucketMaintenance::Purge(Duration interval) {
+  const Clock& clock = session_.deletions().executor().clock();
+  v1::ReportBucketRequest request;
+  request.mutable_bucket()->set_id(image_.bucket().record().id());
+  const bucket::Owner owner = OwnerIn(image_);
+  const std::set<TopicId> topics = uploader_.purged_topics();
+  std::erase_if(next_purge_,
+                [&topics](const auto& entry) { return !topics.contains(entry.first); });
+  for (const TopicId topic : topics) {
+    const bool is_repeated = next_purge_.contains(topic);
+    if (is_repeated && clock.Now() < next_purge_[topic]) continue;
+    bucket::GarbageSweep sweep(session_.deletions(), owner);
+    CO_RETURN_IF_ERROR(co_await sweep.PurgeTopic(topic));
+    next_purge_[topic] = clock.Now() + interval * 4;
+    if (is_repeated && sweep.deleted_objects() == 0) request.add_purged_topics(topic.ToBytes());
+  }
+  if (request.purged_topics().empty()) co_return absl::OkStatus();
+  co_return co_await reports_.Report(std::move(request));
+}
+
+void BucketMaintenance::AddTo(v1::BucketReport& report, Duration interval) const {
+  *report.mutable_metadata() = uploader_.Report(interval);
+  for (const Duty* duty : {&purge_, &backup_}) {
+    if (!duty->last_result.ok())
+      report.set_problem(ToValidUtf8(std::string(duty->last_result.message())));
+  }
+}
+
+}  // namespace conclave::broker

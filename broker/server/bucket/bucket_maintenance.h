@@ -1,0 +1,68 @@
+#ifndef CONCLAVE_BROKER_SERVER_BUCKET_BUCKET_MAINTENANCE_H_
+#define CONCLAVE_BROKER_SERVER_BUCKET_BUCKET_MAINTENANCE_H_
+
+#include <map>
+#include <optional>
+
+#include "absl/status/status.h"
+#include "broker/server/bucket/bucket_client_set.h"
+#include "broker/server/bucket/bucket_reporter.h"
+#include "broker/server/bucket/metadata_uploader.h"
+#include "common/base/executor/future.h"
+#include "common/base/random/random.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+#include "common/data/metadata/image.h"
+#include "conclave/v1/health.pb.h"
+
+namespace conclave::broker {
+
+// Does the work that concerns the bucket as a whole: it claims the bucket after a recovery of the
+// quorum, uploads the metadata, and deletes the objects of purged topics. The active broker with
+// the lowest id does this. It is safe if several brokers do it at the same time.
+//
+// Not thread-safe; use it on the bucket's executor. The references must outlive it.
+class BucketMaintenance {
+ public:
+  static bool AreOf(BrokerId broker, const MetadataImage& image);
+
+  // `image` is the current metadata.
+  BucketMaintenance(const MetadataImage& image, BucketClientSet& session, BucketReporter& reports,
+                    Random random)
+      : image_(image),
+        session_(session),
+        reports_(reports),
+        uploader_(image, session.uploads(), random) {}
+
+  // Starts the work that is due. `interval` is the value of bucket.upload.interval.ms.
+  void Tick(Duration interval);
+  void AddTo(v1::BucketReport& report, Duration interval) const;
+
+ private:
+  // The state of a periodic task, which backs off after an error.
+  struct Duty {
+    std::optional<Future<absl::Status>> running;
+    absl::Status last_result;
+    MonotonicTime not_before;
+  };
+
+  // Collects the result of the periodic task `duty` if it has finished. Returns true if the task
+  // may start again.
+  bool IsFree(Duty& duty, const char* what);
+  Future<absl::Status> Claim();
+  Future<absl::Status> Purge(Duration interval);
+
+  const MetadataImage& image_;
+  BucketClientSet& session_;
+  BucketReporter& reports_;
+  MetadataUploader uploader_;
+  // For each purged topic, the time at which the broker lists its objects again. An upload may have
+  // arrived after the last deletion.
+  std::map<TopicId, MonotonicTime> next_purge_;
+  Duty backup_;
+  Duty purge_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_BUCKET_BUCKET_MAINTENANCE_H_

@@ -1,0 +1,94 @@
+#include "broker/server/bucket/tier_writer_registry.h"
+
+#include <utility>
+
+#include "broker/bucket/manifest.h"
+#include "common/base/error/coroutine_macros.h"
+#include "common/base/error/error.h"
+#include "common/data/metadata/partition_tier.h"
+#include "conclave/v1/errors.pb.h"
+#include "glog/logging.h"
+
+namespace conclave::broker {
+
+bucket::Owner OwnerIn(const MetadataImage& image) {
+  return {bucket::OwnerNumber(BucketOwnerOf(image)), image.cluster_id(), image.history().quorum};
+}
+
+bool TierWriterRegistry::IsCurrent(const PartitionId& id, const TierAuthority& authority) const {
+  return image_.bucket().record().id() == bucket_id_ && AuthorityOver(image_, id) == authority;
+}
+
+std::shared_ptr<TierWriterRegistry::Entry> TierWriterRegistry::EntryOf(
+    const PartitionId& id, const TierAuthority& authority) {
+  std::shared_ptr<Entry>& entry = entries_[id];
+  if (entry != nullptr && entry->authority == authority) return entry;
+  v1::TierPointer pointer = image_.bucket().PointerOf(id);
+  // A partition without a pointer may have new records already. So its writer must not continue
+  // objects that an earlier owner of the bucket has left.
+  if (pointer.owner() == 0) pointer.set_owner(authority.owner);
+  bucket::TierWriter::Environment environment{
+      session_.uploads(), session_.write_cache(),
+      [this, id](TierCommit commit) { return reports_.Commit(bucket_id_, id, commit); },
+      Random(random_.Next())};
+  entry = std::make_shared<Entry>(
+      Entry{authority, bucket::TierWriter({.partition = id, .authority = authority},
+                                          std::move(environment), std::move(pointer))});
+  return entry;
+}
+
+Future<absl::StatusOr<int64_t>> TierWriterRegistry::Change(PartitionId id, TierAuthority authority,
+                                                           int64_t generation, Work work) {
+  if (!IsCurrent(id, authority)) {
+    co_return MakeError(v1::FENCED_LEADER_EPOCH,
+                        "this broker is not the leader of the partition any more");
+  }
+  const std::shared_ptr<Entry> entry = EntryOf(id, authority);
+  if (std::exchange(entry->is_busy, true)) {
+    co_return MakeError(v1::NOT_READY, "an earlier upload of the partition is still running");
+  }
+  const absl::Status result = co_await Run(*entry, generation, work);
+  CHECK(std::exchange(entry->is_busy, false));
+
+  CO_RETURN_IF_ERROR(result);
+  co_return entry->writer.pointer().generation();
+}
+
+Future<absl::StatusOr<int64_t>> TierWriterRegistry::Confirm(PartitionId id,
+                                                            TierAuthority authority) {
+  if (IsCurrent(id, authority)) {
+    const std::shared_ptr<Entry> entry = EntryOf(id, authority);
+    if (!entry->is_busy && !entry->writer.HasUnconfirmedCommit())
+      co_return entry->writer.pointer().generation();
+  }
+  // Change() first repeats an unanswered commit. It then runs new work only if the tier has the
+  // given generation, which is never -1.
+  co_return co_await Change(id, authority, /*generation=*/-1, nullptr);
+}
+
+Future<absl::Status> TierWriterRegistry::Run(Entry& entry, int64_t generation, Work& work) {
+  if (checked_owner_ != entry.authority.owner) {
+    CO_RETURN_IF_ERROR(co_await bucket::CheckOwner(session_.uploads(), OwnerIn(image_)));
+    checked_owner_ = entry.authority.owner;
+  }
+  if (!entry.writer.IsPrepared()) CO_RETURN_IF_ERROR(co_await entry.writer.Prepare());
+  if (entry.writer.pointer().generation() != generation) co_return absl::OkStatus();
+  co_return co_await work(entry.writer);
+}
+
+Future<absl::Status> TierWriterRegistry::SweepPartition(PartitionId id, v1::TierPointer pointer,
+                                                        bucket::GarbageSweep::Scope scope) {
+  if (image_.bucket().record().id() != bucket_id_ || BucketOwnerOf(image_) == 0)
+    co_return absl::OkStatus();
+  bucket::GarbageSweep sweep(session_.deletions(), OwnerIn(image_));
+  co_return co_await sweep.SweepPartition(
+      bucket::Manifest(session_.write_cache(), id, std::move(pointer)), scope);
+}
+
+void TierWriterRegistry::Prune() {
+  std::erase_if(entries_, [this](const auto& entry) {
+    return !IsCurrent(entry.first, entry.second->authority);
+  });
+}
+
+}  // namespace conclave::broker

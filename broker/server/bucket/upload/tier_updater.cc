@@ -1,0 +1,133 @@
+#include "broker/server/bucket/upload/tier_updater.h"
+
+#include <algorithm>
+#include <optional>
+
+#include "absl/status/status.h"
+#include "broker/log/log_reader.h"
+#include "broker/partition/replica/remembered_producers.h"
+#include "broker/partition/replica/replica.h"
+#include "common/base/buffer/buffer.h"
+#include "common/base/error/coroutine_macros.h"
+#include "common/base/error/error.h"
+#include "common/data/record/batch_filter.h"
+#include "conclave/v1/errors.pb.h"
+#include "glog/logging.h"
+
+namespace conclave::broker {
+namespace {
+
+constexpr size_t kUploadReadBytes = size_t{4} << 20;
+
+absl::Status LogHasChanged() {
+  return MakeError(v1::NOT_READY, "the log has changed during its upload");
+}
+
+Future<absl::Status> Immediately(absl::Status status) { co_return status; }
+
+}  // namespace
+
+Future<TierUpdater::Result> TierUpdater::Change(TierWriterRegistry::Work work) {
+  return context_.Call<Result>([id = context_.leadership->id(), authority = context_.authority,
+                                generation = pointer_.generation(),
+                                work = std::move(work)](TierWriterRegistry& writers) mutable {
+    return writers.Change(id, authority, generation, std::move(work));
+  });
+}
+
+Future<TierUpdater::Result> TierUpdater::Adopt() {
+  return Change([](bucket::TierWriter&) { return Immediately(absl::OkStatus()); });
+}
+
+Future<TierUpdater::Result> TierUpdater::Confirm() {
+  return context_.Call<Result>([id = context_.leadership->id(),
+                                authority = context_.authority](TierWriterRegistry& writers) {
+    return writers.Confirm(id, authority);
+  });
+}
+
+Future<TierUpdater::Result> TierUpdater::Run(TierStep step, LocalLogState log) {
+  using enum TierStep::Kind;
+  CHECK(step.kind != kNothing);
+  if (step.kind == kUpload) return Upload(log.stable);
+  if (step.kind == kExpire) return Expire(step.retention, step.reason);
+  if (step.kind == kLeave)
+    return Change([](bucket::TierWriter& writer) { return writer.TurnIntoBackup(); });
+  const Offset start = std::max(log.local_start, Offset(pointer_.log_start()));
+  return step.kind == kReplaceBackup ? Replace(start, log.stable, /*is_backup=*/true)
+                                     : Replace(start, start, /*is_backup=*/false);
+}
+
+Future<TierUpdater::Result> TierUpdater::Expire(bucket::Retention retention,
+                                                DeletionReason reason) {
+  CO_ASSIGN_OR_RETURN(const Replica* const replica, context_.leadership->Get());
+  LOG_IF(INFO, replica->metadata().tier.HasRecords())
+      << replica->name() << ": deletes its oldest records in the bucket (reason: " << reason << ")";
+  co_return co_await Change(
+      [retention](bucket::TierWriter& writer) { return writer.Expire(retention); });
+}
+
+Future<TierUpdater::Result> TierUpdater::Upload(Offset end) {
+  CO_ASSIGN_OR_RETURN(Object object, co_await ReadObject(Offset(pointer_.end()), end));
+  co_return co_await Change(
+      [upload = std::move(object.upload)](bucket::TierWriter& writer) mutable {
+        return writer.Append(std::move(upload));
+      });
+}
+
+Future<TierUpdater::Result> TierUpdater::Replace(Offset start, Offset end, bool is_backup) {
+  CO_ASSIGN_OR_RETURN(const Replica* replica, context_.leadership->Get());
+  const Offset removed_below = replica->reader().tombstones_removed_below();
+  CO_ASSIGN_OR_RETURN(const int64_t generation,
+                      co_await Change([start, is_backup](bucket::TierWriter& writer) {
+                        return Immediately(writer.BeginReplacement(start, is_backup));
+                      }));
+  if (generation != pointer_.generation()) co_return generation;
+  for (Offset from = start; from < end;) {
+    // The upload reads up to the current last stable offset. Otherwise it might never catch up with
+    // compaction.
+    CO_ASSIGN_OR_RETURN(replica, context_.leadership->Get());
+    CO_ASSIGN_OR_RETURN(Object object, co_await ReadObject(from, replica->last_stable_offset()));
+    // A value may have been read before compaction removed it, and its tombstone afterwards.
+    CO_ASSIGN_OR_RETURN(replica, context_.leadership->Get());
+    if (replica->reader().tombstones_removed_below() > std::max(removed_below, from))
+      co_return LogHasChanged();
+    // Compaction may have removed values because of records after `end`. Without those, the new
+    // backup would lack keys that the old one has.
+    end = std::max(end, compacted_end_);
+    from = object.end;
+    const Result added =
+        co_await Change([upload = std::move(object.upload)](bucket::TierWriter& writer) mutable {
+          return writer.AddToReplacement(std::move(upload));
+        });
+    CO_RETURN_IF_ERROR(added.status());
+  }
+  co_return co_await Change([](bucket::TierWriter& writer) { return writer.FinishReplacement(); });
+}
+
+Future<absl::StatusOr<TierUpdater::Object>> TierUpdater::ReadObject(Offset from, Offset limit) {
+  constexpr size_t kMaxAbortedPerObject = 100'000;
+  CO_ASSIGN_OR_RETURN(const Replica* replica, context_.leadership->Get());
+  CHECK_LE(limit, replica->high_watermark()) << "only committed records may be uploaded";
+  Object object{{}, from};
+  // Compaction forgets aborted transactions, so they are listed before their batches are read.
+  object.upload.aborted = replica->reader().AbortedIn(from, limit, kMaxAbortedPerObject);
+  Buffer& batches = object.upload.batches;
+  while (object.end < limit && batches.size() < object_bytes_) {
+    CO_ASSIGN_OR_RETURN(log::LogRead read,
+                        co_await context_.leadership->ReadFromDisk(
+                            {"uploads"}, object.end,
+                            std::min(kUploadReadBytes, object_bytes_ - batches.size()), limit));
+    if (read.batches.empty()) break;
+    // Compaction may have merged empty batches across this offset.
+    batches.Append(CutEmptyBatch(std::move(read.batches), object.end));
+    object.end = read.next_offset;
+  }
+  if (batches.empty()) co_return LogHasChanged();
+  CO_ASSIGN_OR_RETURN(replica, context_.leadership->Get());
+  compacted_end_ = std::min(replica->log().compaction().end, replica->reader().end());
+  object.upload.producers = ProducersToProto(replica->log().producers().Below(object.end));
+  co_return object;
+}
+
+}  // namespace conclave::broker

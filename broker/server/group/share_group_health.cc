@@ -1,0 +1,111 @@
+#include "broker/server/group/share_group_health.h"
+
+#include <cstddef>
+
+#include "absl/strings/str_cat.h"
+#include "common/base/bytes/printable.h"
+
+namespace conclave::broker {
+namespace {
+
+constexpr size_t kMaxShareFindings = 5;
+constexpr Duration kLossWarningTime = Duration::Seconds(3600);
+
+using FindingsByGroup = std::map<std::string, v1::HealthFinding>;
+
+v1::HealthFinding DeadLettersFail(const ShareStatus& status) {
+  v1::HealthFinding finding;
+  finding.set_problem(v1::HEALTH_PROBLEM_DEAD_LETTERS_FAIL);
+  finding.set_what(
+      absl::StrCat("share group ", Printable(status.group), " cannot write its dead letters"));
+  finding.set_cause(status.partition.dead_letter_problem());
+  finding.set_next_step(
+      "Start a worker, repair the topic for dead letters, or change "
+      "errors.deadletterqueue.topic.name of the "
+      "group. The failed records wait, and the group stops when too many of them wait");
+  return finding;
+}
+
+v1::HealthFinding RecordsDeleted(const ShareStatus& status) {
+  v1::HealthFinding finding;
+  finding.set_problem(v1::HEALTH_PROBLEM_SHARE_RECORDS_DELETED);
+  finding.set_is_warning(true);
+  finding.set_what(absl::StrCat("records were deleted before share group ", Printable(status.group),
+                                " had finished them"));
+  finding.set_cause("retention, compaction or an operator has removed them from the log");
+  finding.set_next_step(
+      "'conclave group describe' shows their number. Start more workers, or give the topic a "
+      "longer retention. If nobody needs the group, delete it");
+  return finding;
+}
+
+v1::HealthFinding RecordsDiscarded(const ShareStatus& status) {
+  v1::HealthFinding finding;
+  finding.set_problem(v1::HEALTH_PROBLEM_SHARE_RECORDS_DISCARDED);
+  finding.set_is_warning(true);
+  finding.set_what(absl::StrCat("share group ", Printable(status.group), " has discarded records"));
+  finding.set_cause(
+      "they were rejected or failed too often, and the group had no topic for dead letters");
+  finding.set_next_step(
+      "'conclave group describe' shows their number. To keep such records, set "
+      "errors.deadletterqueue.topic.name for the group");
+  return finding;
+}
+
+void AddToFinding(const ShareStatus& status, v1::HealthFinding (*create)(const ShareStatus&),
+                  FindingsByGroup& findings) {
+  if (!findings.contains(status.group)) {
+    if (findings.size() == kMaxShareFindings) return;
+    findings[status.group] = create(status);
+  }
+  auto& topics = *findings[status.group].mutable_partitions();
+  if (topics.empty() || topics.rbegin()->topic() != status.partition.topic())
+    topics.Add()->set_topic(status.partition.topic());
+  topics.rbegin()->add_partitions(status.partition.partition());
+}
+
+}  // namespace
+
+void ShareGroupHealth::Total::Set(int64_t next, MonotonicTime now) {
+  if (std::exchange(value, next) < next) grown_at = now;
+}
+
+bool ShareGroupHealth::Total::HasGrownRecently(MonotonicTime now) const {
+  return grown_at && now < *grown_at + kLossWarningTime;
+}
+
+void ShareGroupHealth::Watch(const std::string& group, const PartitionId& id,
+                             const share::Totals& totals) {
+  losses_.try_emplace({group, id}, Losses{{totals.deleted}, {totals.discarded}, /*is_new=*/true});
+}
+
+void ShareGroupHealth::Update(const std::vector<ShareStatus>& statuses, MonotonicTime now) {
+  auto earlier = std::exchange(losses_, {});
+  for (auto& [key, losses] : earlier) {
+    if (std::exchange(losses.is_new, false)) losses_[key] = losses;
+  }
+  FindingsByGroup failing;
+  FindingsByGroup losing;
+  FindingsByGroup discarding;
+  for (const ShareStatus& status : statuses) {
+    if (!status.partition.dead_letter_problem().empty())
+      AddToFinding(status, DeadLettersFail, failing);
+    const std::pair key(status.group, PartitionIdIn(status.partition));
+    const auto known = earlier.find(key);
+    Losses& losses = losses_[key] = known == earlier.end()
+                                        ? Losses{{status.stored_deleted}, {status.stored_discarded}}
+                                        : known->second;
+    if (!status.partition.has_error()) {
+      losses.deleted.Set(status.partition.totals().deleted(), now);
+      losses.discarded.Set(status.partition.totals().discarded(), now);
+    }
+    if (losses.deleted.HasGrownRecently(now)) AddToFinding(status, RecordsDeleted, losing);
+    if (losses.discarded.HasGrownRecently(now)) AddToFinding(status, RecordsDiscarded, discarding);
+  }
+  findings_.clear();
+  for (FindingsByGroup* findings : {&failing, &losing, &discarding}) {
+    for (auto& [name, finding] : *findings) findings_.push_back(std::move(finding));
+  }
+}
+
+}  // namespace conclave::broker

@@ -1,0 +1,52 @@
+#ifndef CONCLAVE_BROKER_SERVER_SHARE_DEAD_LETTER_BATCH_H_
+#define CONCLAVE_BROKER_SERVER_SHARE_DEAD_LETTER_BATCH_H_
+
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "broker/share/share_partition.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/strong_int.h"
+#include "common/data/metadata/partition.h"
+#include "common/data/record/batch_header.h"
+#include "conclave/v1/produce.pb.h"
+#include "conclave/v1/records.pb.h"
+
+namespace conclave::broker {
+
+// Builds the request that writes dead letters of one partition (KIP-1191).
+class DeadLetterBatch {
+ public:
+  struct Origin {
+    std::string group;
+    std::string topic;
+    PartitionIndex partition;
+  };
+
+  // `max_bytes` is the setting max.message.bytes of the topic for dead letters.
+  DeadLetterBatch(Origin origin, int64_t max_bytes)
+      : origin_(std::move(origin)), max_bytes_(max_bytes) {}
+
+  // Adds the dead letter for one offset of `letters`. If `original` is an error, the dead letter
+  // contains the error message instead of the record's contents. Returns false if the batch is
+  // full.
+  bool Add(const share::SharePartition::DeadLetters& letters, Offset offset,
+           absl::StatusOr<const v1::Record*> original);
+
+  const std::vector<Offset>& offsets() const { return offsets_; }
+  v1::ProduceRequest TakeRequest(const PartitionId& target);
+
+ private:
+  const Origin origin_;
+  const int64_t max_bytes_;
+  int64_t bytes_ = kBatchHeaderBytes;
+  std::vector<Offset> offsets_;
+  v1::ProducePartition batch_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_SHARE_DEAD_LETTER_BATCH_H_

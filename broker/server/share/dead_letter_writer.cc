@@ -1,0 +1,123 @@
+#include "broker/server/share/dead_letter_writer.h"
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+#include "absl/strings/str_cat.h"
+#include "common/base/bytes/printable.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/data/config/topic_config.h"
+#include "common/data/metadata/topic_name.h"
+#include "conclave/v1/records.pb.h"
+#include "glog/logging.h"
+
+namespace conclave::broker {
+
+void DeadLetterWriter::Advance(const Replica& source) {
+  if (state_.counts().archiving == 0) {
+    read_.reset();
+    return problem_.clear();
+  }
+  if (is_writing_ || (failures_ > 0 && context_.Now().mono < next_attempt_)) return;
+  if (const absl::Status started = WriteNext(source); !started.ok()) Fail(started);
+}
+
+absl::StatusOr<const Topic*> DeadLetterWriter::FindTarget(const Replica& source) const {
+  const std::string& name = config_.dead_letter_topic;
+  const auto refuse = [&](const absl::AlphaNum& why) {
+    return MakeError(v1::POLICY_VIOLATION, "the topic for dead letters, \"", name, "\", ", why);
+  };
+  const Topic* topic = context_.image.FindTopic(name);
+  if (topic == nullptr)
+    return refuse(
+        absl::StrCat("does not exist. Create it with the setting ", kDeadLettersEnable, "=true"));
+  if (!AcceptsDeadLetters(topic->configs) || IsInternalTopicName(name))
+    return refuse(
+        absl::StrCat("does not allow this use. Give it the setting ", kDeadLettersEnable, "=true"));
+  if (topic->id == source.id().topic)
+    return refuse("is the topic that the group reads. Choose another topic");
+  if (IsCompacted(topic->configs))
+    return refuse(
+        "is compacted, so it would lose dead letters. Give it the setting cleanup.policy=delete");
+  if (NeedsApproval()) return refuse("is new. Start a worker that may write to it");
+  return topic;
+}
+
+absl::Status DeadLetterWriter::WriteNext(const Replica& source) {
+  constexpr size_t kReadBytes = 256 << 10;
+  const auto first = state_.PendingDeadLetters(1);
+  if (first.empty()) return absl::OkStatus();
+  ASSIGN_OR_RETURN(const Topic* const target, FindTarget(source));
+  const Offset from = first.front().offsets.begin;
+  std::optional<absl::StatusOr<ShareReadResult>> run;
+  if (config_.copies_dead_records && from >= source.reader().start()) {
+    if (read_ == nullptr) {
+      read_ = std::make_unique<ShareRecordReader>(
+          context_.fetch,
+          ShareRecordReader::Options{source.id(), group_, from, kReadBytes, /*decode=*/true},
+          on_change_);
+    }
+    run = read_->Poll();
+    if (!run) return absl::OkStatus();
+    RETURN_IF_ERROR(run->status());
+  }
+  read_.reset();
+  DeadLetterBatch batch({group_, source.topic(), source.id().index},
+                        ResolveTopicConfig(target->configs, /*replicas=*/1).max_message_bytes);
+  Fill(batch, source, run ? &**run : nullptr);
+  // Many earlier records have failed during the read.
+  if (batch.offsets().empty()) return WriteNext(source);
+  const size_t index =
+      (static_cast<size_t>(source.id().index.value()) + failures_) % target->partitions.size();
+  CHECK(!std::exchange(is_writing_, true));
+  context_.produce(
+      batch.TakeRequest({target->id, PartitionIndex(static_cast<int32_t>(index))}),
+      lifetime_.Guard(std::bind_front(&DeadLetterWriter::OnWritten, this, batch.offsets())));
+  return absl::OkStatus();
+}
+
+void DeadLetterWriter::Fill(DeadLetterBatch& batch, const Replica& source,
+                            const ShareReadResult* run) const {
+  constexpr int64_t kMaxLetters = 1000;
+  const absl::Status missing =
+      absl::NotFoundError(config_.copies_dead_records
+                              ? "Retention or compaction has deleted the record."
+                              : "The group has errors.deadletterqueue.copy.record.enable=false.");
+  for (const auto& letters : state_.PendingDeadLetters(kMaxLetters)) {
+    for (Offset offset = letters.offsets.begin; offset < letters.offsets.end; ++offset) {
+      absl::StatusOr<const v1::Record*> original = missing;
+      if (config_.copies_dead_records && offset >= source.reader().start()) {
+        if (run == nullptr || !run->Contains(offset)) continue;
+        if (!run->decode_error().ok()) original = run->decode_error();
+        for (const v1::Record* record : run->RecordsOf({offset, offset + 1})) original = record;
+      }
+      if (!batch.Add(letters, offset, original)) return;
+    }
+  }
+}
+
+void DeadLetterWriter::OnWritten(const std::vector<Offset>& offsets,
+                                 const absl::StatusOr<v1::ProduceResponse>& response) {
+  CHECK(std::exchange(is_writing_, false));
+  if (!response.ok()) return Fail(response.status());
+  if (response->partitions().empty())
+    return Fail(MakeError(v1::UNKNOWN_SERVER_ERROR, "the leader has sent no result"));
+  if (const absl::Status written = StatusFromError(response->partitions(0).error()); !written.ok())
+    return Fail(written);
+  problem_.clear();
+  for (const Offset offset : offsets) state_.DeadLettersCommitted({offset, offset + 1});
+  on_change_();
+}
+
+void DeadLetterWriter::Fail(const absl::Status& why) {
+  LOG_IF(WARNING, problem_.empty())
+      << "the share group " << Printable(group_) << " cannot write dead letters: " << Describe(why);
+  problem_ = std::string(why.message());
+  read_.reset();
+  ++failures_;
+  next_attempt_ = context_.Now().mono + Duration::Milliseconds(200);
+}
+
+}  // namespace conclave::broker

@@ -1,0 +1,84 @@
+#ifndef CONCLAVE_BROKER_SERVER_SHARE_DEAD_LETTER_WRITER_H_
+#define CONCLAVE_BROKER_SERVER_SHARE_DEAD_LETTER_WRITER_H_
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "absl/status/statusor.h"
+#include "broker/partition/replica/replica.h"
+#include "broker/server/share/dead_letter_batch.h"
+#include "broker/server/share/share_context.h"
+#include "broker/server/share/share_read_result.h"
+#include "broker/server/share/share_record_reader.h"
+#include "broker/share/share_partition.h"
+#include "common/base/executor/lifetime.h"
+#include "common/base/types/ids.h"
+#include "common/base/types/strong_int.h"
+#include "common/base/types/time.h"
+#include "common/data/config/group_config.h"
+#include "common/data/metadata/topic.h"
+#include "conclave/v1/produce.pb.h"
+
+namespace conclave::broker {
+
+// Writes the dead letters of one share partition, with one request at a time. After an error it
+// tries again, so a record may get two dead letters.
+//
+// Not thread-safe; use it on the shard's executor.
+class DeadLetterWriter {
+ public:
+  // `on_change` means that Advance() should be called again. The references must outlive this
+  // object.
+  DeadLetterWriter(const ShareContext& context, const std::string& group,
+                   const ShareGroupConfig& config, share::SharePartition& state,
+                   std::function<void()> on_change)
+      : context_(context),
+        group_(group),
+        config_(config),
+        state_(state),
+        on_change_(std::move(on_change)) {}
+
+  // Returns true until a group member with write permission on the dead-letter topic has approved
+  // that topic. Without approval, a user who may change the group's settings could redirect records
+  // to a topic of their own, and so bypass the read permission.
+  bool NeedsApproval() const { return approved_topic_ != config_.dead_letter_topic; }
+  void Approve() { approved_topic_ = config_.dead_letter_topic; }
+  // Starts to write the next pending dead letters. Call it after each change of the share
+  // partition, and every second.
+  void Advance(const Replica& source);
+  // Returns the error of the last attempt; empty if it has succeeded.
+  const std::string& problem() const { return problem_; }
+
+ private:
+  absl::Status WriteNext(const Replica& source);
+  absl::StatusOr<const Topic*> FindTarget(const Replica& source) const;
+  // Adds pending dead letters to `batch`. Skips those whose original record is needed but is not in
+  // the read result `run`, which may be nullptr.
+  void Fill(DeadLetterBatch& batch, const Replica& source, const ShareReadResult* run) const;
+  void OnWritten(const std::vector<Offset>& offsets,
+                 const absl::StatusOr<v1::ProduceResponse>& response);
+  void Fail(const absl::Status& why);
+
+  const ShareContext& context_;
+  const std::string& group_;
+  const ShareGroupConfig& config_;
+  share::SharePartition& state_;
+  const std::function<void()> on_change_;
+  std::unique_ptr<ShareRecordReader> read_;
+  std::string approved_topic_;
+  bool is_writing_ = false;
+  // The number of failed attempts. After each failure, the writer pauses and chooses the next
+  // partition of the dead-letter topic.
+  size_t failures_ = 0;
+  MonotonicTime next_attempt_;
+  std::string problem_;
+  Lifetime lifetime_;
+};
+
+}  // namespace conclave::broker
+
+#endif  // CONCLAVE_BROKER_SERVER_SHARE_DEAD_LETTER_WRITER_H_

@@ -1,0 +1,70 @@
+#include "tools/cli/share/dead_letter.h"
+
+#include <cstdint>
+
+#include "absl/strings/numbers.h"
+#include "common/base/error/error.h"
+#include "common/data/record/dead_letter_headers.h"
+
+namespace conclave::tools {
+namespace {
+
+// The record gets a new timestamp, so that retention does not delete it at once.
+client::ProducerRecord CopyFor(const client::TopicPartition& partition, const v1::Record& record) {
+  client::ProducerRecord copy;
+  copy.topic = partition.topic;
+  copy.partition = partition.partition;
+  if (record.has_key()) copy.key = record.key();
+  if (record.has_value()) copy.value = record.value();
+  for (const v1::RecordHeader& header : record.headers()) {
+    if (header.key().starts_with(kDeadLetterHeaderPrefix)) continue;
+    copy.headers.emplace_back(header.key(),
+                              header.has_value() ? std::optional(header.value()) : std::nullopt);
+  }
+  return copy;
+}
+
+}  // namespace
+
+bool DeadLetter::IsOfGroup(const std::string& group) const {
+  return Header(kDeadLetterGroupHeader) == group;
+}
+
+std::optional<DeadLetter::Origin> DeadLetter::origin() const {
+  const std::optional<std::string> topic = Header(kDeadLetterTopicHeader);
+  int32_t partition = 0;
+  int64_t offset = 0;
+  if (!topic || !absl::SimpleAtoi(Header(kDeadLetterPartitionHeader).value_or(""), &partition) ||
+      !absl::SimpleAtoi(Header(kDeadLetterOffsetHeader).value_or(""), &offset)) {
+    return std::nullopt;
+  }
+  return Origin{{*topic, PartitionIndex(partition)}, Offset(offset)};
+}
+
+absl::StatusOr<client::ProducerRecord> DeadLetter::RecordToSend(
+    const std::optional<v1::Record>& original, bool trusts_copy) const {
+  const client::TopicPartition partition = origin().value().first;
+  // Kafka does not mark a letter without contents.
+  const bool has_copy =
+      !Header(kDeadLetterNotCopiedHeader) && (record_.has_key() || record_.has_value());
+  if (original &&
+      (!has_copy || (original->key() == record_.key() && original->value() == record_.value())))
+    return CopyFor(partition, *original);
+  if (!has_copy)
+    return MakeError(v1::INVALID_RECORD,
+                     "it has only headers, and its topic no longer has the original");
+  if (trusts_copy) return CopyFor(partition, record_);
+  return MakeError(
+      v1::INVALID_RECORD,
+      original ? "it differs from the original" : "its topic no longer has the original",
+      "; use --trust-copies if you trust everybody who may write dead letters");
+}
+
+std::optional<std::string> DeadLetter::Header(const char* name) const {
+  for (const v1::RecordHeader& header : record_.headers()) {
+    if (header.key() == name) return header.value();
+  }
+  return std::nullopt;
+}
+
+}  // namespace conclave::tools
