@@ -6,11 +6,11 @@
 #include <vector>
 
 #include "broker/log/changes/log_loader.h"
-#include "broker/log/derived/derived_state.h"
+#include "broker/log/checkpoints/known_damage.h"
+#include "broker/log/derived/derived_log_state.h"
 #include "broker/log/partition_log.h"
 #include "broker/log/segments/log_damage.h"
 #include "broker/log/segments/segment.h"
-#include "broker/log/small_files/known_damage.h"
 #include "broker/log/testing/blocking_changes.h"
 #include "broker/log/testing/fault_file_system.h"
 #include "broker/log/testing/filled_log.h"
@@ -577,6 +577,23 @@ TEST(RecoveryTest, BatchesWithADecreasingEpochAreRemoved) {
   log = Open(fs, LogConfig());
   EXPECT_EQ(log->log_end(), Offset(2));
   EXPECT_EQ(log->last_epoch(), LeaderEpoch(5));
+}
+
+// Otherwise the log would miss all later leader epochs, and would make its followers truncate
+// committed records.
+TEST(DerivedStateRecoveryTest, ADamagedBaseOffsetIsDamageAndHidesNoLaterEpoch) {
+  FaultFileSystem fs(1);
+  auto log = log_testing::Open(fs, log_testing::SmallSegments());
+  for (int i = 0; i < 100; ++i) log_testing::Append(*log, {}, LeaderEpoch(1 + i / 50));
+  ASSERT_TRUE(log->SyncNow().ok());
+  log.reset();
+  fs.RemoveFile(JoinPath(log_testing::kDirectory, kLeaderEpochsFile)).IgnoreError();
+  fs.FlipBits(log_testing::PathOf(Offset(0), ".log"), log_testing::MakeBatch({}).size() + 1);
+  const auto opened =
+      log_testing::TryOpen(fs, log_testing::SmallSegments(), Offset(100), /*clean_stop=*/false);
+  ASSERT_TRUE(DamageOf(opened.status())) << opened.status();
+  EXPECT_EQ(DamageOf(opened.status())->first_missing, Offset(1));
+  EXPECT_NE(opened.status().message().find("wrong offsets"), std::string::npos) << opened.status();
 }
 
 }  // namespace

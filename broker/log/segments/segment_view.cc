@@ -239,6 +239,9 @@ absl::Status SegmentView::VisitHeaders(Offset from,
       if (scanner.stop_reason().empty()) return absl::OkStatus();
       return DamageAt(scanner.position(), expected, scanner.stop_reason());
     }
+    // No CRC covers the base offset. After a huge one, the caller would ignore all later batches.
+    if (batch->header.base_offset != expected || batch->header.next_offset() > next_offset())
+      return DamageAt(batch->position, expected, "the batch has the wrong offsets");
     visit(batch->header);
     expected = batch->header.next_offset();
   }
