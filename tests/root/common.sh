@@ -29,6 +29,7 @@ eventually() {
   local deadline=$((SECONDS + 30))
   until "$@"; do
     [ "$SECONDS" -lt "$deadline" ] || return 1
+    sleep 0.05
   done
 }
 
