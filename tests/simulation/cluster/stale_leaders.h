@@ -27,7 +27,7 @@ class StaleLeaders {
  private:
   std::string CheckSilentFencings();
   std::string CheckHasNoLease(int node);
-  std::string CheckLeader(int node, const broker::ReplicaSet& shard,
+  std::string CheckLeader(int node, const broker::ReplicaManager& shard,
                           const broker::Replica& replica);
 
   control_sim::ControlPlane& plane_;

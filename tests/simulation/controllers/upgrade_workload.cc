@@ -104,7 +104,7 @@ void UpgradeWorkload::Raise() {
 void UpgradeWorkload::CheckOldProgramIsRefused() {
   for (int node = ControlPlane::kControllers; node < plane_.nodes(); ++node) {
     if (!plane_.IsUp(node)) continue;
-    for (broker::ReplicaSet* shard : plane_.ShardsOf(node)) {
+    for (broker::ReplicaManager* shard : plane_.ShardsOf(node)) {
       shard->partitions().ForEachReplica([&](const broker::Replica& replica) {
         if (replica.leader() == nullptr && replica.follower() == nullptr) return;
         const SimDisk& disk =
