@@ -1,7 +1,16 @@
 workspace(name = "conclave")
 
-# Debian's Bazel 4.2.3 downloads these rule sets unless they are defined here. docs/building.md
-# explains each of them.
+# Bazel downloads these rule sets unless they are defined here. docs/building.md explains each of them.
+local_repository(
+    name = "bazel_skylib",
+    path = "/usr/share/bazel/tools/skylib",
+)
+
+local_repository(
+    name = "rules_python",
+    path = "third_party/rules_python",
+)
+
 local_repository(
     name = "rules_java",
     path = "/usr/share/bazel/rules/java",

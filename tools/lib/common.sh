@@ -6,6 +6,8 @@ cd "$root"
 package_cache=${CONCLAVE_PACKAGE_CACHE:-${HOME:-/root}/.cache/conclave-package}
 # run_bazel adds these options to each build. The functions in variants.sh set them.
 variant_options=()
+# Only the tests of the web console need these packages.
+browser_packages=(chromium chromium-driver fonts-liberation node-typescript nodejs python3-selenium)
 
 # Prints a message to stderr.
 message() { printf '%s\n' "$*" >&2; }
@@ -26,6 +28,27 @@ update_package_lists() {
     fail "apt-get update failed; is there a network, and a Debian mirror in /etc/apt?"
 }
 
+# Succeeds if this system has or can install the packages of tools/test. Otherwise it prints the
+# reason. It changes nothing.
+system_has_packages() (
+  ! grep -qsxE 'VERSION_CODENAME=(bookworm|trixie)' /etc/os-release || exit 0
+  command -v dpkg-query >/dev/null && command -v apt-get >/dev/null || fail "this system does not use Debian's packages"
+  options=(-o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache=)
+  if [ -z "$(apt-get "${options[@]}" indextargets)" ]; then
+    # A fresh system has no package lists yet.
+    lists=$(mktemp -d)
+    trap 'rm -rf "$lists"' EXIT
+    options+=(-o "Dir::State::lists=$lists" -o APT::Sandbox::User=root)
+    apt-get "${options[@]}" update -qq >&2
+  fi
+  lacking=$(printf '%s\n' "${browser_packages[@]}" | grep -hv '^#' tools/lib/packages - |
+    grep -vxFf <(apt-cache "${options[@]}" pkgnames) | xargs)
+  [ -z "$lacking" ] || fail "this system does not offer the packages $lacking"
+)
+
+# Succeeds if a script must continue in tools/container.
+needs_container() { [ -n "${CONCLAVE_CONTAINER:-}" ] || ! system_has_packages; }
+
 # Installs the Debian packages that are missing: those in tools/lib/packages, and the arguments.
 install_packages() {
   local package missing=""
@@ -34,6 +57,7 @@ install_packages() {
       missing="$missing $package"
   done
   [ -n "$missing" ] || return 0
+  system_has_packages || fail "run this command in the development container: tools/container COMMAND"
   message "installing:$missing"
   update_package_lists
   # shellcheck disable=SC2086
@@ -62,8 +86,7 @@ install_promtool() {
 
 # Installs everything that tools/test needs. The development container calls this, too.
 install_test_packages() {
-  # Only the tests of the web console need these.
-  install_packages chromium chromium-driver fonts-liberation node-typescript nodejs python3-selenium
+  install_packages "${browser_packages[@]}" "$@"
   install_promtool
 }
 
@@ -72,24 +95,10 @@ commit_of_release() {
   sed -n 's/.*It is commit `\([0-9a-f]*\)`, with the tag `v'"${1:-[0-9.]*}"'`.*/\1/p' CHANGELOG.md | head -n 1
 }
 
-# Sets JAVA_HOME. Otherwise Debian's Bazel looks for the link `javac`, which may not exist.
-use_java() {
-  [ -n "${JAVA_HOME:-}" ] && return 0
-  local home
-  # Debian 12 has Java 17, and Debian 13 has Java 21.
-  for home in /usr/lib/jvm/java-17-openjdk-* /usr/lib/jvm/java-21-openjdk-*; do
-    if [ -x "$home/bin/java" ]; then
-      export JAVA_HOME="$home"
-      return 0
-    fi
-  done
-}
-
 # Runs Bazel and prints its progress every 15 seconds, also if the output is a file or a pipe. Leaves
 # out the messages of Debian's sandbox helper. If CONCLAVE_BAZEL_CACHE is set, it is the directory of a
 # cache for built files.
 run_bazel() {
-  use_java
   local verb=$1
   shift
   # With --curses=no, Bazel would print the progress less and less often. The control characters of
@@ -100,7 +109,7 @@ run_bazel() {
   local status=0
   set +e
   # shellcheck disable=SC2086
-  bazel "$verb" $options "${variant_options[@]}" "$@" 2>&1 |
+  "$root/tools/bazel" "$verb" $options "${variant_options[@]}" "$@" 2>&1 |
     sed -u -e 's/\x1b\[[0-9;]*[A-Za-z]//g' -e 's/\r//g' |
     grep --line-buffered -v -e 'linux-sandbox\(-pid1\)\?\.cc' -e '^Loading:' -e '^Analyzing:' \
       -e '^INFO: From ' -e '^    [A-Z/.].*; [0-9]*s [a-z-]*' -e '^    Testing .*\.\.\.$' \
@@ -121,8 +130,7 @@ run_bazel_with_estimate() (  # run_bazel_with_estimate EVENTS VERB ARGUMENT...
 # Builds programs with an estimate. It also names their libraries, because Bazel reports only the
 # targets on its command line.
 build_with_estimate() (  # build_with_estimate TARGET...
-  use_java
-  libraries=$(bazel query --noshow_progress "filter('^//', kind(cc_library, deps(set($*))))")
+  libraries=$(tools/bazel query --noshow_progress "filter('^//', kind(cc_library, deps(set($*))))")
   events=$(mktemp)
   trap 'rm -f "$events"' EXIT
   # shellcheck disable=SC2086
