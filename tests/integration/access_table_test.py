@@ -10,7 +10,7 @@ import grpc
 
 import test_main
 from kafka_wire import APIS, ERRORS, KafkaConnection
-from manual_cluster import must, random_id
+from manual_cluster import must
 from reflection import Reflected
 from tls_cluster import TlsCluster
 from waiting import wait_until
@@ -127,14 +127,14 @@ class AccessTableTest(unittest.TestCase):
         cluster.start()
         cls.channels = {}
         cls.addClassCleanup(lambda: [channel.close() for channel in cls.channels.values()])
-        must("cert", "authority", cls.path("other-ca"), "--cluster-id=" + cluster.id)
+        must("cert", "authority", cls.path("other-ca"), "--cluster-id=" + cluster.cluster_id)
         must("cert", "client", cls.path("other-authority"), "--authority", cls.path("other-ca"),
              "--user", "root", "--admin")
-        cls.sign("expired", -1, f"conclave://{cluster.id}/admin")
-        cls.sign("other-cluster", 1, f"conclave://{random_id()}/broker/{NODE_ID}")
+        cls.sign("expired", -1, f"conclave://{cluster.cluster_id}/admin")
+        cls.sign("other-cluster", 1, f"conclave://{cls.cluster.random_id()}/broker/{NODE_ID}")
         for role in ("broker", "controller"):
-            cls.sign(role, 1, f"conclave://{cluster.id}/{role}/{NODE_ID}")
-            cls.sign("other-" + role, 1, f"conclave://{cluster.id}/{role}/{NODE_ID + 1}")
+            cls.sign(role, 1, f"conclave://{cluster.cluster_id}/{role}/{NODE_ID}")
+            cls.sign("other-" + role, 1, f"conclave://{cluster.cluster_id}/{role}/{NODE_ID + 1}")
         cls.add_user("nobody")
         for resource, operation in filter(None, {*KAFKA_RULES, *METHOD_RULES.values()}):
             named = ["--cluster"] if resource == "cluster" else [f"--{resource}", NAME]
@@ -142,10 +142,10 @@ class AccessTableTest(unittest.TestCase):
             cls.add_user(lacks, ["--operation", "all", *named], ["--deny", "--operation", operation, *named])
             cls.add_user(has, ["--operation", operation, *named])
         # TxnOffsetCommit needs the group, too.
-        cluster.must("acl", "add", "--user", "has-transactional-id-write", "--user", "lacks-transactional-id-write",
+        cluster.json("acl", "add", "--user", "has-transactional-id-write", "--user", "lacks-transactional-id-write",
                      "--operation", "read", "--group", NAME)
         # So does ShareSession. The test of ShareFetch checks that permission.
-        cluster.must("acl", "add", "--user", "nobody", "--user", "has-topic-read", "--user", "lacks-topic-read",
+        cluster.json("acl", "add", "--user", "nobody", "--user", "has-topic-read", "--user", "lacks-topic-read",
                      "--operation", "read", "--group", SHARE_GROUP)
         cls.add_user("last", ["--operation", "describe", "--cluster"])
         wait_until(lambda: cls.ask_kafka("last", "DescribeLogDirs") == {"NONE"}, "the broker has the ACLs")
@@ -168,7 +168,7 @@ class AccessTableTest(unittest.TestCase):
     def add_user(cls, user, *acls):
         must("cert", "client", cls.path(user), "--authority", cls.cluster.authority, "--user", user)
         for acl in acls:
-            cls.cluster.must("acl", "add", "--user", user, *acl)
+            cls.cluster.json("acl", "add", "--user", user, *acl)
 
     # --- gRPC
 
@@ -245,14 +245,14 @@ class AccessTableTest(unittest.TestCase):
 
     def create_group(self):
         """Gives the group an offset, so that lists have something to hide."""
-        self.cluster.must("topic", "create", "other-" + random_id().lower().replace("_", "-"))
-        topic = self.cluster.must("topic", "list")["topics"][-1]["name"]
+        self.cluster.json("topic", "create", "other-" + self.cluster.random_id().lower().replace("_", "-"))
+        topic = self.cluster.json("topic", "list")["topics"][-1]["name"]
         wait_until(lambda: self.ask_kafka("admin", "FindCoordinator") == {"NONE"} == self.ask_kafka(
             "admin", "OffsetCommit", name=topic, member_id="", generation_id_or_member_epoch=-1), "a group")
 
     def create_topic(self):
         """Returns the id of the topic, because a share session has no names."""
-        self.cluster.must("topic", "create", NAME, "--if-not-exists")
+        self.cluster.json("topic", "create", NAME, "--if-not-exists")
         wait_until(lambda: self.ask_kafka("admin", "Metadata", version=12) == {"NONE"}, "a topic")
         return dict(self.kafka_fields("admin", "Metadata", version=12))["topic_id"]
 
@@ -276,8 +276,8 @@ class AccessTableTest(unittest.TestCase):
                 if method.name == "ListTransactions":
                     self.create_transactional_id()
                 if method.name == "ListDeletedTopics":
-                    self.cluster.must("topic", "create", NAME, "--if-not-exists")
-                    self.cluster.must("topic", "delete", NAME)
+                    self.cluster.json("topic", "create", NAME, "--if-not-exists")
+                    self.cluster.json("topic", "delete", NAME)
                 with self.subTest(node=node.role, method=method.name):
                     self.check_method(node, method, server.message_class)
         self.assertEqual(self.tried, known)

@@ -41,7 +41,7 @@ class AccountsTest(unittest.TestCase):
         cls.broker = cluster.brokers[0]
         cls.admin = os.path.join(cluster.admin, "client.toml")
         host = cls.broker.address.split(":")[0]
-        cluster.must("cert", "server", cls.dir / "issuer", "--authority", cluster.authority, "--host", host)
+        cluster.json("cert", "server", cls.dir / "issuer", "--authority", cluster.authority, "--host", host)
         tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         tls.load_cert_chain(cls.dir / "issuer/tls.crt", cls.dir / "issuer/tls.key")
         cls.issuer = Issuer(host, Provider(cls.dir / "first.key"), tls)
@@ -50,9 +50,9 @@ class AccountsTest(unittest.TestCase):
             "oidc.issuer": cls.issuer.url, "oidc.audience": "conclave", "oidc.groups.claim": "groups",
             "oidc.ca.file": cls.dir / "ca/ca.crt", "oidc.keys.refresh.ms": 2000})
         cluster.start()
-        cluster.must("acl", "add", "--token-group", "staff", "--role", "ops", "--admin")
-        cluster.must("acl", "add", "--token-group", "guests", "--role", "guest", "--admin", "--deny")
-        cluster.must("topic", "create", "t")
+        cluster.json("acl", "add", "--token-group", "staff", "--role", "ops", "--admin")
+        cluster.json("acl", "add", "--token-group", "guests", "--role", "guest", "--admin", "--deny")
+        cluster.json("topic", "create", "t")
         cls.cli(cls.admin, "produce", "t", stdin="first\n").check_returncode()
         wait_until(lambda: cluster.metric(cls.broker, "conclave_oidc_keys_remaining_seconds"), "the broker has keys")
 
@@ -70,7 +70,7 @@ class AccountsTest(unittest.TestCase):
         return self.write("token.toml", f'ca.file = "ca/ca.crt"\ntoken.file = "{self.write("token", token)}"\n')
 
     def certificate(self, name):
-        self.cluster.must("cert", "client", self.dir / name, "--authority", self.cluster.authority,
+        self.cluster.json("cert", "client", self.dir / name, "--authority", self.cluster.authority,
                           "--user", "root", "--admin")
         return self.dir / name
 
@@ -108,7 +108,7 @@ class AccountsTest(unittest.TestCase):
             self.assertEqual(explained.stdout.split(":")[0], "Allowed" if is_allowed else "Denied")
 
     def test_a_token_without_a_list_of_groups_escapes_no_denial(self):
-        self.cluster.must("acl", "add", "--user", "eve", "--admin")
+        self.cluster.json("acl", "add", "--user", "eve", "--admin")
         member_of_none = self.kafka_with_token(self.issuer.token(sub="eve", groups=[]))
         wait_until(lambda: self.sees_topic(member_of_none), "the ACL takes effect")
         token = self.issuer.token(sub="eve")
@@ -127,7 +127,7 @@ class AccountsTest(unittest.TestCase):
         wait_until(lambda: self.sees_topic(member), "the ACL takes effect")
 
     def test_roles_reach_open_connections_and_are_exported(self):
-        must = self.cluster.must
+        must = self.cluster.json
         must("user", "add", "bob", "--password-file", self.write("password", "first password"))
         must("user", "add-role", "bob", "ops")
         must("user", "passwd", "bob", "--password-file", self.write("password", "correct horse"))
@@ -177,7 +177,7 @@ class AccountsTest(unittest.TestCase):
         kafka = self.enterContext(KafkaConnection(self.broker.settings["kafka.listener"], tls))
         self.assertTrue(self.sees_topic(kafka))
         consumer = self.consumer(config)
-        revoked = self.cluster.must("cert", "revoke", stolen)["id"]
+        revoked = self.cluster.json("cert", "revoke", stolen)["id"]
         kafka.wait_for_end()
         self.assertIn("has been revoked", consumer.communicate(timeout=60)[1])
         file.write_text(with_other_signature(file.read_text("ascii")), "ascii")
@@ -186,12 +186,12 @@ class AccountsTest(unittest.TestCase):
         self.assertIn(revoked, self.cli(self.admin, "cert", "revoked").stdout)
         wait_until(lambda: any(event.get("certificate_id") == revoked for event in self.cluster.audited(self.broker)),
                    "the audit log has the id")
-        self.cluster.must("cert", "revoke", "--undo", "--id", revoked)
+        self.cluster.json("cert", "revoke", "--undo", "--id", revoked)
         wait_until(lambda: self.cli(config, "acl", "list").returncode == 0, "the certificate works again")
 
     def test_a_broker_remembers_revocations_without_a_controller(self):
         lost = self.certificate("lost")
-        revoked = self.cluster.must("cert", "revoke", lost)["id"]
+        revoked = self.cluster.json("cert", "revoke", lost)["id"]
         wait_until(lambda: "has been revoked" in self.cli(lost / "client.toml", "acl", "list").stderr, "the revocation")
         self.broker.process.terminate()
         self.broker.process.wait(60)
@@ -209,8 +209,8 @@ class AccountsTest(unittest.TestCase):
         cluster.controller.settings.update(settings)
         cluster.start()
         lost = Path(cluster.dir) / "lost"
-        cluster.must("cert", "client", lost, "--authority", cluster.authority, "--user", "root", "--admin")
-        cluster.must("cert", "revoke", lost)
+        cluster.json("cert", "client", lost, "--authority", cluster.authority, "--user", "root", "--admin")
+        cluster.json("cert", "revoke", lost)
         return cluster, lost / "client.toml"
 
     def test_a_controller_remembers_revocations_without_a_quorum(self):
@@ -224,7 +224,7 @@ class AccountsTest(unittest.TestCase):
         cluster, lost = self.start_two_controllers({"metadata.log.max.record.bytes.between.snapshots": 1000,
                                                     "metadata.log.retained.entries": 2})
         for number in range(30):
-            cluster.must("topic", "create", f"t{number}")
+            cluster.json("topic", "create", f"t{number}")
         node = cluster.controller
         wait_until(lambda: len(node.snapshots()) == 2, "two snapshots")
 

@@ -7,7 +7,8 @@ import subprocess
 import unittest
 
 import test_main
-from conclave_cluster import COMMAND_TIMEOUT_S, CONCLAVE, Cluster
+from cluster_base import COMMAND_TIMEOUT_S
+from conclave_cluster import CONCLAVE, Cluster
 from waiting import wait_until
 
 PARTITIONS = 12

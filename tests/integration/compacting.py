@@ -5,7 +5,8 @@ import json
 import os
 import subprocess
 
-from conclave_cluster import COMMAND_TIMEOUT_S, CONCLAVE
+from cluster_base import COMMAND_TIMEOUT_S
+from conclave_cluster import CONCLAVE
 
 CODECS = ("none", "gzip", "snappy", "lz4", "zstd")
 

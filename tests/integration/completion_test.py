@@ -8,7 +8,8 @@ import tempfile
 import unittest
 
 import test_main
-from conclave_cluster import CONCLAVE, COMMAND_TIMEOUT_S, Cluster, run
+from cluster_base import COMMAND_TIMEOUT_S
+from conclave_cluster import CONCLAVE, Cluster, run
 
 # Calls the completion function as bash does when the user presses the tab key at the end of a line.
 COMPLETE = r"""

@@ -7,15 +7,9 @@ import shutil
 import subprocess
 import tempfile
 
+from cluster_base import SHARDS, ClusterBase, run
 from loopback import new_host
 from waiting import wait_until
-
-# For one command. A slow machine must not fail the test.
-COMMAND_TIMEOUT_S = 120
-
-# The brokers of tests get this value of broker.threads. On a small machine, they would otherwise
-# have one shard and no router, unlike on a real server.
-SHARDS = 4
 
 # Each test program has its own list of local clusters, which is not the user's. It does not use
 # the user's credentials either.
@@ -41,14 +35,6 @@ def current_grpc_prefix():
     return found and found[1]
 
 
-def run(*arguments, timeout=COMMAND_TIMEOUT_S, cwd=None, env=None, stdin=""):
-    """Runs a program until it ends. Returns the result for any exit code."""
-    return subprocess.run(
-        [str(a) for a in arguments], stdin=None if stdin else subprocess.DEVNULL,
-        input=stdin or None, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
-        timeout=timeout, cwd=cwd, env=env)
-
-
 def _directory_with_room():
     """Returns the test's temporary directory, or a directory in memory if the disk is nearly full."""
     directories = (os.environ.get("TEST_TMPDIR", tempfile.gettempdir()), "/dev/shm")
@@ -59,15 +45,7 @@ def _directory_with_room():
     return directories[0]
 
 
-class CommandFailed(AssertionError):
-    def __init__(self, arguments, result):
-        super().__init__(
-            f"conclave {' '.join(map(str, arguments))} exited {result.returncode}:\n"
-            f"{result.stdout}{result.stderr}")
-        self.result = result
-
-
-class Cluster:
+class Cluster(ClusterBase):
     """A local cluster with its own directory and its own loopback host. close() stops the cluster
     and removes the directory. The commands for a `secure` cluster log in as the user admin, unless
     they have --client-config. With `console=True`, the attribute `console` is the URL of the
@@ -76,6 +54,8 @@ class Cluster:
 
     Pass `needs_room=True` to test the balancer or to undelete a topic. On a nearly full disk, the
     balancer moves no replicas, and the controller purges deleted topics at once."""
+
+    conclave = CONCLAVE
 
     def __init__(self, controllers=3, brokers=3, secure=False, data_dirs=1, racks=0, console=False,
                  shards=SHARDS, options=(), needs_room=False):
@@ -91,6 +71,8 @@ class Cluster:
         self.console = self.description["console"]
         self.bootstrap = self.description["bootstrap"]
         self.cluster_id = self.description["cluster_id"]
+        if self.description["secure"]:
+            self.client_config = self.description["client_config_file"]
         if shards and brokers:
             self._restart_with_shards(shards)
 
@@ -113,28 +95,6 @@ class Cluster:
 
     def __exit__(self, *exception):
         self.close()
-
-    # --- Commands
-
-    def cli(self, *arguments, stdin=""):
-        """Runs a command for this cluster and returns the result for any exit code."""
-        extra = []
-        remote = (("health",), ("upgrade",), ("bundle",), ("rolling-restart",))
-        local = arguments[0] in ("cluster", "storage", "dump") and arguments[1:2] not in remote
-        if not local and "--bootstrap" not in arguments:
-            extra = ["--bootstrap", self.bootstrap]
-        if not local and "--client-config" not in arguments and self.description["secure"]:
-            extra += ["--client-config", self.description["client_config_file"]]
-        return run(CONCLAVE, *extra, *arguments, stdin=stdin)
-
-    def must(self, *arguments, stdin=""):
-        result = self.cli(*arguments, stdin=stdin)
-        if result.returncode != 0:
-            raise CommandFailed(arguments, result)
-        return result.stdout
-
-    def json(self, *arguments):
-        return json.loads(self.must(*arguments, "--output", "json"))
 
     def add_user(self, name, *acl):
         """Creates a user in a secure cluster, with the options `acl` of 'acl add'. Returns the path
@@ -201,9 +161,6 @@ class Cluster:
             return status if status["leader_id"] >= 0 else None
         return wait_until(ask, "a leader of the quorum")
 
-    def topics(self):
-        return {t["name"]: t for t in self.json("topic", "list")["topics"]}
-
     def wait_until_caught_up(self, controllers=3):
         """Waits until the logs of all voters contain everything that was committed when this was
         called."""
@@ -211,11 +168,6 @@ class Cluster:
         wait_until(
             lambda: sum((v["last_index"] or 0) >= goal for v in self.quorum()["voters"])
             >= controllers, f"{controllers} controllers at index {goal}")
-
-    def wait_until_active(self, brokers=3):
-        wait_until(
-            lambda: sum(b["state"] == "active" for b in self.json("broker", "list")["brokers"])
-            >= brokers, f"{brokers} active brokers")
 
 
 def files_of(directory):

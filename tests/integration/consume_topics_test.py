@@ -4,7 +4,8 @@ import subprocess
 import unittest
 
 import test_main
-from conclave_cluster import CONCLAVE, COMMAND_TIMEOUT_S, Cluster, wait_until
+from cluster_base import COMMAND_TIMEOUT_S
+from conclave_cluster import CONCLAVE, Cluster, wait_until
 from consuming import Consuming
 
 

@@ -4,7 +4,8 @@ import signal
 import subprocess
 import threading
 
-from conclave_cluster import CONCLAVE, COMMAND_TIMEOUT_S
+from cluster_base import COMMAND_TIMEOUT_S
+from conclave_cluster import CONCLAVE
 
 
 class Consuming:

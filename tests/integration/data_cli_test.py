@@ -14,7 +14,8 @@ import time
 import unittest
 
 import test_main
-from conclave_cluster import CONCLAVE, COMMAND_TIMEOUT_S, runfile, wait_until
+from cluster_base import COMMAND_TIMEOUT_S
+from conclave_cluster import CONCLAVE, runfile, wait_until
 from loopback import unused_address
 from terminal import open_terminal
 from waiting import pause

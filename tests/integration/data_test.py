@@ -15,7 +15,8 @@ sys.path.insert(0, os.path.join(os.environ["TEST_SRCDIR"], os.environ["TEST_WORK
                                 "tests/formats"))
 import kafka_format  # noqa: E402
 import test_main  # noqa: E402
-from conclave_cluster import COMMAND_TIMEOUT_S, CONCLAVE, Cluster, wait_until  # noqa: E402
+from cluster_base import COMMAND_TIMEOUT_S  # noqa: E402
+from conclave_cluster import CONCLAVE, Cluster, wait_until  # noqa: E402
 from reflection import Reflected  # noqa: E402
 
 ALL, LEADER = 0, 1

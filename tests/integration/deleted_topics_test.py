@@ -17,9 +17,9 @@ class DeletedTopicsTest(unittest.TestCase):
         cluster.start()
         listed = pathlib.Path(cluster.brokers[0].settings["data.dir"], "partitions")
         for topic in ("kept", "deleted"):
-            cluster.must("topic", "create", topic, "--partitions", 1)
+            cluster.json("topic", "create", topic, "--partitions", 1)
         wait_until(lambda: listed.exists() and '"deleted"' in listed.read_text(), "the broker lists the topic")
-        cluster.must("topic", "delete", "deleted", "--purge")
+        cluster.json("topic", "delete", "deleted", "--purge")
         # The broker may still be creating these logs when it learns of the deletion.
         for command in (("create", "deleted-early", "--partitions", 100), ("delete", "deleted-early", "--purge")):
             must("--bootstrap", cluster.controllers[0].address, "--client-config", f"{cluster.admin}/client.toml", "topic", *command)
@@ -27,7 +27,7 @@ class DeletedTopicsTest(unittest.TestCase):
 
         def is_forgotten():
             # The broker writes the file when it gets a new partition.
-            cluster.must("topic", "create", f"new-{next(numbers)}", "--partitions", 1)
+            cluster.json("topic", "create", f"new-{next(numbers)}", "--partitions", 1)
             return '"deleted' not in listed.read_text()
         wait_until(is_forgotten, "the broker has forgotten the topic")
         self.assertIn('"kept"', listed.read_text())

@@ -9,7 +9,8 @@ from confluent_kafka import Consumer, KafkaError, Producer, TopicPartition
 from confluent_kafka.admin import AdminClient, ConfigResource, NewPartitions, NewTopic
 
 import test_main
-from conclave_cluster import COMMAND_TIMEOUT_S, CONCLAVE, Cluster, run
+from cluster_base import COMMAND_TIMEOUT_S
+from conclave_cluster import CONCLAVE, Cluster, run
 from loopback import new_host
 from waiting import wait_until
 

@@ -11,7 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import test_main
 from conclave_cluster import CONCLAVE, files_of, run
-from manual_cluster import ManualCluster, must, random_id
+from manual_cluster import ManualCluster, must
 from waiting import wait_until
 
 FREQUENT_SNAPSHOTS = {"metadata.log.max.record.bytes.between.snapshots": 1000,
@@ -35,7 +35,7 @@ class QuorumTestCase(unittest.TestCase):
 
     def producer(self, topic):
         return subprocess.Popen(
-            [CONCLAVE, "--bootstrap", self.cluster.bootstrap(), "produce", topic, "--acks", "all"],
+            [CONCLAVE, "--bootstrap", self.cluster.bootstrap, "produce", topic, "--acks", "all"],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
 
     def produce(self, topic, numbers):
@@ -63,7 +63,7 @@ class SnapshotTest(QuorumTestCase):
         cluster = self.start(brokers=1)
         names = {f"t{i}" for i in range(30)}
         for name in names:
-            cluster.must("topic", "create", name)
+            cluster.json("topic", "create", name)
         self.assertGreater(cluster.status()["log_start_index"], 10)
         node = cluster.voters[3]
         wait_until(lambda: len(node.snapshots()) == 2, "two snapshots")
@@ -77,8 +77,8 @@ class SnapshotTest(QuorumTestCase):
             node.start().wait_for_log("Loaded the snapshot")
             self.assertIn("is not a valid snapshot", node.log())
             cluster.wait_until_healthy()
-            self.assertEqual(cluster.must("quorum", "transfer-leader", 3)["leader_id"], 3)
-            self.assertEqual(cluster.topics(), names)
+            self.assertEqual(cluster.json("quorum", "transfer-leader", 3)["leader_id"], 3)
+            self.assertEqual(cluster.topics().keys(), names)
 
 
 class VoterTest(QuorumTestCase):
@@ -86,12 +86,12 @@ class VoterTest(QuorumTestCase):
     @contextlib.contextmanager
     def load(self):
         """Creates topics and produces records meanwhile. Nothing may fail or get lost."""
-        self.cluster.must("topic", "create", "load", "--partitions", 6, "--replicas", 3)
+        self.cluster.json("topic", "create", "load", "--partitions", 6, "--replicas", 3)
         stop = threading.Event()
 
         def work(producer):
             for number in itertools.count():
-                self.cluster.must("topic", "create", f"t{number}")
+                self.cluster.json("topic", "create", f"t{number}")
                 producer.stdin.writelines(f"{100 * number + i}\n" for i in range(100))
                 producer.stdin.flush()
                 if stop.is_set():
@@ -106,7 +106,7 @@ class VoterTest(QuorumTestCase):
             rounds = worker.result()
             output, _ = producer.communicate(timeout=120)
         self.assertEqual(producer.returncode, 0, output)
-        self.assertEqual(self.cluster.topics(), {"load", *(f"t{n}" for n in range(rounds))})
+        self.assertEqual(self.cluster.topics().keys(), {"load", *(f"t{n}" for n in range(rounds))})
         self.assertEqual(self.consume("load"), list(range(100 * rounds)))
         print(f"{rounds} topics and {100 * rounds} records during the changes")
 
@@ -124,16 +124,16 @@ class VoterTest(QuorumTestCase):
             self.assertEqual(len(self.stored_voters()), 5)
             for _ in range(2):
                 leader = cluster.status()["leader_id"]
-                cluster.must("quorum", "remove-voter", leader)
+                cluster.json("quorum", "remove-voter", leader)
                 del cluster.voters[leader]
             for turn, old in enumerate(list(cluster.voters.values())):
                 # The old voter is a dead leader, a leader that runs, and a follower that runs.
                 if turn < 2:
-                    cluster.must("quorum", "transfer-leader", old.id)
+                    cluster.json("quorum", "transfer-leader", old.id)
                 if turn == 0:
                     old.kill()
                 new = cluster.new_controller(old.id if turn < 2 else 9)
-                cluster.must("quorum", "replace-voter", old.id, "--with", new.id,
+                cluster.json("quorum", "replace-voter", old.id, "--with", new.id,
                              *([f"--directory-id={new.directory_id}"] if turn == 1 else []))
                 cluster.voters.pop(old.id).kill()
                 cluster.voters[new.id] = new
@@ -161,8 +161,8 @@ class VoterTest(QuorumTestCase):
         expected = [(cluster.voters[3].directory_id, "unreachable"), (new.directory_id, "in-sync")]
         wait_until(lambda: states() == expected, "both directories in the status")
         self.assert_refused(cluster.cli("quorum", "add-voter", 3), "replace-voter 3")
-        cluster.must("quorum", "remove-voter", 3)
-        self.assertEqual(cluster.must("quorum", "remove-voter", 1)["voters"], [2])
+        cluster.json("quorum", "remove-voter", 3)
+        self.assertEqual(cluster.json("quorum", "remove-voter", 1)["voters"], [2])
         self.assert_refused(cluster.cli("quorum", "remove-voter", 2), "the only voter")
 
     def test_the_initial_voters_do_not_work_after_a_change(self):
@@ -194,7 +194,7 @@ class RecoveryTest(QuorumTestCase):
 
     def setUp(self):
         self.start(brokers=3)
-        self.cluster.must("topic", "create", "t", "--partitions", 6, "--replicas", 3)
+        self.cluster.json("topic", "create", "t", "--partitions", 6, "--replicas", 3)
         self.produce("t", range(100))
         self.assertEqual(self.consume("t", "--group", "g"), list(range(100)))
         self.produce("t", range(100, 200))
@@ -263,14 +263,14 @@ class RecoveryTest(QuorumTestCase):
     def restore_old_copy(self):
         """Loses the topic "later". The restored controller then passes the brokers' index."""
         for node_id in (2, 3):
-            self.cluster.must("quorum", "remove-voter", node_id)
+            self.cluster.json("quorum", "remove-voter", node_id)
             self.cluster.voters.pop(node_id).kill()
         self.first.kill()
         shutil.copytree(self.first.dir, self.first.dir + ".copy")
         self.first.start()
-        self.cluster.must("topic", "create", "later", "--partitions", 1, "--replicas", 3)
-        self.cluster.must("topic", "alter", "t", "--set", "retention.ms=-1")
-        self.cluster.must("config", "set", "--group", "jobs", "errors.deadletterqueue.topic.name=dead")
+        self.cluster.json("topic", "create", "later", "--partitions", 1, "--replicas", 3)
+        self.cluster.json("topic", "alter", "t", "--set", "retention.ms=-1")
+        self.cluster.json("config", "set", "--group", "jobs", "errors.deadletterqueue.topic.name=dead")
         self.produce("later", [1])
         self.wait_until_stored(self.cluster.brokers)
         self.first.kill()
@@ -308,7 +308,7 @@ class RecoveryTest(QuorumTestCase):
             broker.kill()
         one, *others = self.cluster.brokers
         before = files_of(one.dir)
-        self.assert_refused(accept(one, random_id()), f"belong to quorum {quorum}")
+        self.assert_refused(accept(one, self.cluster.random_id()), f"belong to quorum {quorum}")
         correction = "topic alter t --set retention.ms=-1"
         self.assert_refused(accept(one, quorum), f"conclave {correction}\n")
         self.assertEqual(files_of(one.dir), before)

@@ -169,9 +169,9 @@ class ExposedSecretTest(LinkCase):
         cluster = ManualCluster(0, {})
         self.addCleanup(cluster.close)
         # No machine has this address (RFC 5737).
-        Node(cluster, "broker", 1, {"controllers": cluster.bootstrap(), "advertised.listener": "192.0.2.1:7400",
+        Node(cluster, "broker", 1, {"controllers": cluster.bootstrap, "advertised.listener": "192.0.2.1:7400",
                                     "security.insecure": "true"}).format().start()
-        wait_until(lambda: cluster.must("broker", "list")["brokers"], "the broker is registered")
+        wait_until(lambda: cluster.json("broker", "list")["brokers"], "the broker is registered")
         login = Path(cluster.dir, "login.properties")
         login.write_text("security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\nsasl.username=a\nsasl.password=b\n")
         self.refused(cluster, "--allow-plaintext-secret", "link", "check", "--from", "kafka:9092", "--command-config", login)

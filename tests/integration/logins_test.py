@@ -31,10 +31,10 @@ class LoginsTest(unittest.TestCase):
         cluster.start()
         cls.kafka = {"bootstrap.servers": cls.broker.settings["kafka.listener"], "security.protocol": "SASL_SSL",
                      "ssl.ca.location": os.path.join(cluster.authority, "ca.crt")}
-        cluster.must("topic", "create", "t")
-        cluster.must("acl", "add", "--user", "ada", "--producer", "--consumer", "--topic", "t", "--group", "g")
-        cluster.must("acl", "add", "--principal", r"User:1.2.840.113549.1.9.1=#1603614062,CN=app,O=Zürich\, Inc.", "--operation", "describe", "--cluster")
-        cluster.must("user", "add", "ada", "--password-file", cls.write("password", PASSWORD))
+        cluster.json("topic", "create", "t")
+        cluster.json("acl", "add", "--user", "ada", "--producer", "--consumer", "--topic", "t", "--group", "g")
+        cluster.json("acl", "add", "--principal", r"User:1.2.840.113549.1.9.1=#1603614062,CN=app,O=Zürich\, Inc.", "--operation", "describe", "--cluster")
+        cluster.json("user", "add", "ada", "--password-file", cls.write("password", PASSWORD))
         wait_until(lambda: cls.status_of("/metrics", f"ada:{PASSWORD}") == 403, "the broker knows the user")
 
     @classmethod
@@ -94,10 +94,10 @@ class LoginsTest(unittest.TestCase):
         # The broker forwards this request, so the controller must learn the subject.
         described = run(CONCLAVE, "--bootstrap", self.broker.address, "--client-config", config, "acl", "list")
         self.assertEqual(described.returncode, 0, described.stderr)
-        self.assertIn("give permissions to certificates", json.dumps(self.cluster.must("cluster", "health")))
+        self.assertIn("give permissions to certificates", json.dumps(self.cluster.json("cluster", "health")))
 
     def test_a_reset_of_offsets_is_audited(self):
-        self.cluster.must("offsets", "set", "billing", "t", "--to", "end")
+        self.cluster.json("offsets", "set", "billing", "t", "--to", "end")
         wait_until(lambda: ("change", "User:root", "group:billing") in {
             (event["event"], event.get("principal"), event.get("resource")) for event in self.cluster.audited(self.broker)}, "the audit log")
 

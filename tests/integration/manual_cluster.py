@@ -6,28 +6,22 @@ import shutil
 import subprocess
 import tempfile
 
-from conclave_cluster import BROKER, CONCLAVE, CONTROLLER, SHARDS, CommandFailed, run
+from cluster_base import SHARDS, ClusterBase, output_of
+from conclave_cluster import BROKER, CONCLAVE, CONTROLLER
 from loopback import new_addresses
 from waiting import wait_until
 
 
 def must(*arguments):
     """Runs a command that must succeed, and returns its JSON output."""
-    result = run(CONCLAVE, *arguments, "--output", "json")
-    if result.returncode != 0:
-        raise CommandFailed(arguments, result)
-    return json.loads(result.stdout)
-
-
-def random_id():
-    return must("storage", "random-id")["id"]
+    return json.loads(output_of(CONCLAVE, *arguments, "--output", "json"))
 
 
 class Node:
     """A data directory and the process that runs on it."""
 
     def __init__(self, cluster, role, node_id, settings):
-        self.role, self.id, self.cluster_id = role, node_id, cluster.id
+        self.role, self.id, self._cluster = role, node_id, cluster
         self.dir = tempfile.mkdtemp(prefix=f"{role}-{node_id}.", dir=cluster.dir)
         self.address = next(cluster.addresses)
         self.settings = {"node.id" if role == "controller" else "broker.id": node_id,
@@ -40,10 +34,7 @@ class Node:
     def format(self, voters=None):
         """Deletes all data of the node, and formats its directory."""
         shutil.rmtree(self.dir)
-        self.directory_id = must(
-            "storage", "format", "--role", self.role, "--node-id", self.id, "--data-dir", self.dir,
-            f"--cluster-id={self.cluster_id}", *(["--initial-voters", voters] if voters else [])
-        )["directory_id"]
+        self.directory_id = self._cluster.format_directory(self.dir, self.role, self.id, voters)
         return self
 
     def start(self):
@@ -78,48 +69,55 @@ class Node:
         return sorted(os.path.join(folder, n) for n in names if n.endswith(".snapshot"))
 
 
-class ManualCluster:
-    """Starts with one controller. The brokers have only its address in their configuration."""
+class NodeCluster(ClusterBase):
+    """A cluster of Node objects. close() kills them, and removes their directories."""
 
-    def __init__(self, brokers, controller_settings):
+    conclave = CONCLAVE
+
+    def __init__(self):
         self.dir = tempfile.mkdtemp(prefix="cluster.", dir=os.environ.get("TEST_TMPDIR"))
-        self.id = random_id()
         self.addresses = new_addresses()
-        self.nodes = []
-        self.controller_settings = controller_settings
-        # The controller replaces this address by its real one.
-        self.initial_voters = f"1@{next(self.addresses)}#{random_id()}"
-        first = Node(self, "controller", 1, controller_settings).format(self.initial_voters).start()
-        self.voters = {1: first}
-        self.brokers = [Node(self, "broker", i + 1, {"controllers": first.address}).format().start()
-                        for i in range(brokers)]
+        self.nodes, self.brokers = [], []
 
     def close(self):
         for node in self.nodes:
             node.kill()
         shutil.rmtree(self.dir, ignore_errors=True)
 
+    @property
     def bootstrap(self):
-        return ",".join(node.address for node in self.brokers or self.voters.values())
+        return ",".join(node.address for node in self._entry_nodes())
 
-    def cli(self, *arguments):
-        return run(CONCLAVE, "--bootstrap", self.bootstrap(), *arguments)
+    def _entry_nodes(self):
+        return self.brokers
 
-    def must(self, *arguments):
-        return must("--bootstrap", self.bootstrap(), *arguments)
+    def wait_until_healthy(self):
+        wait_until(lambda: len(self.json("broker", "list")["brokers"]) == len(self.brokers),
+                   "all brokers are registered")
+        return self.json("--timeout", 100, "cluster", "health", "--wait")
+
+
+class ManualCluster(NodeCluster):
+    """Starts with one controller. The brokers have only its address in their configuration."""
+
+    def __init__(self, brokers, controller_settings):
+        super().__init__()
+        self.cluster_id = self.random_id()
+        self.controller_settings = controller_settings
+        # The controller replaces this address by its real one.
+        self.initial_voters = self.voters_at(next(self.addresses))
+        first = Node(self, "controller", 1, controller_settings).format(self.initial_voters).start()
+        self.voters = {1: first}
+        self.brokers = [Node(self, "broker", i + 1, {"controllers": first.address}).format().start()
+                        for i in range(brokers)]
+
+    def _entry_nodes(self):
+        return self.brokers or self.voters.values()
 
     def status(self):
         """Returns the state of the quorum, once there is a leader."""
-        return wait_until(lambda: (s := self.must("quorum", "status"))["leader_id"] >= 0 and s,
+        return wait_until(lambda: (s := self.json("quorum", "status"))["leader_id"] >= 0 and s,
                           "a leader of the quorum")
-
-    def topics(self):
-        return {topic["name"] for topic in self.must("topic", "list")["topics"]}
-
-    def wait_until_healthy(self):
-        wait_until(lambda: len(self.must("broker", "list")["brokers"]) == len(self.brokers),
-                   "all brokers are registered")
-        self.must("--timeout", 100, "cluster", "health", "--wait")
 
     def new_controller(self, node_id):
         """Starts an observer with an empty disk and a new address. It knows only one voter."""
@@ -131,5 +129,5 @@ class ManualCluster:
     def add_voters(self, *node_ids):
         for node_id in node_ids:
             node = self.new_controller(node_id)
-            self.must("quorum", "add-voter", node_id)
+            self.json("quorum", "add-voter", node_id)
             self.voters[node_id] = node

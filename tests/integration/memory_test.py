@@ -75,7 +75,7 @@ class AttackedCluster(unittest.TestCase):
         for user in self.USERS:
             must("cert", "client", os.path.join(cluster.dir, user), "--authority",
                  cluster.authority, "--user", user)
-        cluster.must("topic", "create", NAME.decode(), "--partitions", 20)
+        cluster.json("topic", "create", NAME.decode(), "--partitions", 20)
         self.contexts = {user: self.context(user) for user in ("admin", *self.USERS)}
         self.channels = {user: self.enterContext(grpc.secure_channel(
             self.broker.address, self.credentials(user), [("grpc.enable_http_proxy", 0)]))
@@ -314,10 +314,10 @@ class HostileUserTest(AttackedCluster):
     def setUp(self):
         super().setUp()
         allow = ("acl", "add", "--user", "app", "--operation")
-        self.cluster.must(*allow, "all", "--group-prefix", "n", "--transactional-id-prefix", "n")
+        self.cluster.json(*allow, "all", "--group-prefix", "n", "--transactional-id-prefix", "n")
         for operation in ("read", "write", "describe-configs"):
-            self.cluster.must(*allow, operation, "--topic", NAME.decode())
-        self.cluster.must(*allow, "describe", "--cluster")
+            self.cluster.json(*allow, operation, "--topic", NAME.decode())
+        self.cluster.json(*allow, "describe", "--cluster")
         self.names = (b"n%07d" % number for number in itertools.count(1))
         wait_until(lambda: self.store_id("app") == "NONE" == self.store_offset("app"), "the user can work")
         self.cluster.wait_until_healthy()
@@ -436,7 +436,7 @@ class HostileUserTest(AttackedCluster):
         self.assertEqual(join("admin", "127.0.0.9", 7 << 20), "NONE")
 
     def test_members_that_never_use_their_ids_count(self):
-        self.cluster.must("config", "set", f"coordinator.active.bytes={1 << 20}")
+        self.cluster.json("config", "set", f"coordinator.active.bytes={1 << 20}")
         with self.kafka("app") as connection:
             codes = (self.join(connection, b"n%d" % (i // 500), b"", version=4)["error_code"] for i in range(20_000))
             self.assertIn("COORDINATOR_NOT_AVAILABLE", map(ERRORS.get, codes))

@@ -19,7 +19,7 @@ class ProducerExpiryTest(unittest.TestCase):
         broker = cluster.brokers[0]
         broker.settings["producer.id.expiration.ms"] = 1000
         cluster.start()
-        cluster.must("topic", "create", "t", "--partitions", 1)
+        cluster.json("topic", "create", "t", "--partitions", 1)
         command = [CONCLAVE, "--bootstrap", broker.address, "--client-config", os.path.join(cluster.admin, "client.toml")]
         kafka = confluent_kafka.Producer({
             "bootstrap.servers": broker.settings["kafka.listener"], "security.protocol": "SSL",

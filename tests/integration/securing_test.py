@@ -107,7 +107,7 @@ class SecuringTest(unittest.TestCase):
         self.restart_each(self.cluster.nodes, lambda node: node.settings.update({"tls.dir": self.tls_dirs[node]}))
         self.assertIn("would have denied", self.next_steps())
 
-        self.administer = self.cluster.must
+        self.administer = self.cluster.json
         password_file = os.path.join(self.cluster.dir, "password")
         self.administer("user", "add", "app", "--generate-password", password_file)
         with open(password_file, encoding="utf-8") as file:

@@ -20,7 +20,7 @@ class ServerLogTest(unittest.TestCase):
             while True:
                 os.write(journal, b"\n" * 4096)
         os.set_blocking(journal, True)
-        node = Node(cluster, "broker", 1, {"controllers": cluster.bootstrap()}).format()
+        node = Node(cluster, "broker", 1, {"controllers": cluster.bootstrap}).format()
         os.mkdir(os.path.join(node.dir, "foreign"))
         status = os.fstat(journal)
         node.process = subprocess.Popen(
@@ -31,7 +31,7 @@ class ServerLogTest(unittest.TestCase):
         os.close(journal)
         cluster.brokers.append(node)
         cluster.wait_until_healthy()
-        cluster.must("topic", "create", "t")
+        cluster.json("topic", "create", "t")
         produced = run(CONCLAVE, "--bootstrap", node.address, "produce", "t", stdin="x\n")
         self.assertEqual(produced.returncode, 0, produced.stderr)
 

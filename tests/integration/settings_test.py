@@ -7,7 +7,8 @@ import subprocess
 import unittest
 
 import test_main
-from conclave_cluster import COMMAND_TIMEOUT_S, Cluster, run
+from cluster_base import COMMAND_TIMEOUT_S
+from conclave_cluster import Cluster, run
 from loopback import new_addresses
 from waiting import wait_until
 

@@ -9,7 +9,8 @@ import unittest
 
 import test_main
 from compacting import consume
-from conclave_cluster import COMMAND_TIMEOUT_S, CONCLAVE, Cluster
+from cluster_base import COMMAND_TIMEOUT_S
+from conclave_cluster import CONCLAVE, Cluster
 from consuming import Consuming
 from terminal import open_terminal
 from waiting import wait_until

@@ -2,28 +2,21 @@
 
 import json
 import os
-import shutil
 import ssl
-import tempfile
 import urllib.request
 
-from loopback import new_addresses
-from manual_cluster import Node, must, random_id
-from waiting import wait_until
+from manual_cluster import Node, NodeCluster
 
 
-class TlsCluster:
+class TlsCluster(NodeCluster):
     """Controllers and brokers, formatted but not started. Each has a certificate."""
 
     def __init__(self, brokers, controllers=1):
-        self.dir = tempfile.mkdtemp(prefix="cluster.", dir=os.environ.get("TEST_TMPDIR"))
-        self.authority = os.path.join(self.dir, "ca")
-        created = must("cert", "authority", self.authority, "--new-cluster")
-        self.id = created["certificates"][0]["cluster_id"]
-        self.addresses = new_addresses()
-        self.nodes = []
+        super().__init__()
+        self.admin = os.path.join(self.dir, "admin")
+        self.create_authority(os.path.join(self.dir, "ca"), self.admin)
         self.controllers = [Node(self, "controller", i + 1, {}) for i in range(controllers)]
-        voters = ",".join(f"{node.id}@{node.address}#{random_id()}" for node in self.controllers)
+        voters = self.voters_at(*(node.address for node in self.controllers))
         for node in self.controllers:
             node.format(voters)
         self.controller = self.controllers[0]
@@ -35,32 +28,12 @@ class TlsCluster:
             for i in range(brokers)]
         for node in self.nodes:
             node.settings["tls.dir"] = node.dir + ".tls"
-            must("cert", "node", node.settings["tls.dir"], "--authority", self.authority,
-                 "--role", node.role, "--node-id", node.id,
-                 "--host", node.address.split(":")[0])
-        self.admin = os.path.join(self.dir, "admin")
-        must("cert", "client", self.admin, "--authority", self.authority, "--user", "root",
-             "--admin")
-
-    def close(self):
-        for node in self.nodes:
-            node.kill()
-        shutil.rmtree(self.dir, ignore_errors=True)
-
-    def must(self, *arguments):
-        """Runs a command as the administrator, and returns its JSON output."""
-        return must("--bootstrap", ",".join(node.address for node in self.brokers),
-                    "--client-config", os.path.join(self.admin, "client.toml"), *arguments)
+            self.create_certificate(node.settings["tls.dir"], node.role, node.id, node.address.split(":")[0])
 
     def start(self):
         for node in self.nodes:
             node.start()
         self.wait_until_healthy()
-
-    def wait_until_healthy(self):
-        wait_until(lambda: len(self.must("broker", "list")["brokers"]) == len(self.brokers),
-                   "all brokers are registered")
-        return self.must("--timeout", 100, "cluster", "health", "--wait")
 
     def audited(self, node):
         """Returns the events in the node's audit log."""

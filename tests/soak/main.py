@@ -15,7 +15,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
-sys.path += [str(ROOT / "tests/compat/harness"), str(ROOT / "tests/bench/harness")]
+sys.path += [str(ROOT / "tests" / folder) for folder in ("compat/harness", "bench/harness", "integration")]
 
 from clients.libraries import LIBRARIES, QUICK_LIBRARIES  # noqa: E402
 from journal import Journal, show_line  # noqa: E402

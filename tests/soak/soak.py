@@ -89,7 +89,7 @@ class Soak:
             for command in ("cluster health", "quorum status", "broker list", "topic describe", "balance status",
                             "group describe --all", "transaction list --all", "bucket status", "link status"):
                 try:
-                    output = cluster.command(*command.split(), timeout=5)
+                    output = cluster.must(*command.split(), timeout=5)
                 except CommandFailed as failure:
                     output = f"{failure.output}\n{str(failure).removesuffix(failure.output[-1500:].strip())}\n"
                 print(f"$ conclave {command}\n{output}", file=file)
@@ -114,7 +114,7 @@ class Soak:
         earlier attempt has succeeded. The default cluster is the first one."""
         begin = self.journal.now()
         try:
-            return [(cluster or self.cluster).command(*arguments, stdin=stdin, timeout=30)]
+            return [(cluster or self.cluster).must(*arguments, stdin=stdin, timeout=30)]
         except CommandFailed as failure:
             if done_if and done_if in str(failure):
                 return [""]

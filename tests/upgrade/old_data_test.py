@@ -1,7 +1,6 @@
 """Starts the current programs on the data directories of each release."""
 
 import glob
-import json
 import os
 import subprocess
 import sys
@@ -42,11 +41,11 @@ class OldDataTest(unittest.TestCase):
 
     def check(self, cluster):
         def read(topic, *options):
-            return sorted(cluster.conclave("consume", topic, "--exit-at-end", "--template", r"{key}:{value}\n", *options).split())
+            return sorted(cluster.must("consume", topic, "--exit-at-end", "--template", r"{key}:{value}\n", *options).split())
 
         def is_healthy():
             try:
-                return json.loads(cluster.conclave("cluster", "health", "--output", "json"))["brokers"] == 1
+                return cluster.json("cluster", "health")["brokers"] == 1
             except AssertionError:
                 return False
 
@@ -56,13 +55,13 @@ class OldDataTest(unittest.TestCase):
         self.assertLessEqual(set(RECORDS[-7:]), set(read("state", "--from-beginning")))
         self.assertEqual(read("events", "--group", "readers"), LAST_RECORDS)
         for command in ("user", "acl", "quota"):
-            self.assertIn("alice", cluster.conclave(command, "list"))
-        cluster.conclave("cluster", "upgrade")
-        cluster.conclave("produce", "events", stdin="new")
+            self.assertIn("alice", cluster.must(command, "list"))
+        cluster.must("cluster", "upgrade")
+        cluster.must("produce", "events", stdin="new")
 
     def check_share_group(self, cluster):
-        cluster.conclave("produce", "jobs", stdin="new")
-        self.assertCountEqual(cluster.conclave("consume", "jobs", "--share-group", "workers", "--count", 2).split(),
+        cluster.must("produce", "jobs", stdin="new")
+        self.assertCountEqual(cluster.must("consume", "jobs", "--share-group", "workers", "--count", 2).split(),
                               ["bad", "new"])
 
     def test_a_directory_of_a_higher_level_is_refused_and_not_changed(self):

@@ -3,6 +3,7 @@
 import os
 import subprocess
 
+from cluster_base import ClusterBase
 from loopback import new_host
 
 NODES = ("controller", "broker")
@@ -11,20 +12,13 @@ RECORDS = [f"key-{number % 7}:value-{number}" for number in range(60)]
 LAST_RECORDS = [f"last-{number}:value" for number in range(5)]
 
 
-class SampleCluster:
+class SampleCluster(ClusterBase):
     """Runs one controller and one broker on the data directories below `directory`."""
 
     def __init__(self, programs, directory):
         self.programs, self.directory, self.host = programs, directory, new_host()
         self.processes = {}
-
-    def conclave(self, *arguments, stdin=""):
-        extra = [] if arguments[0] in ("storage", "dump") else ["--bootstrap", f"{self.host}:7400"]
-        result = subprocess.run([self.programs["conclave"], *extra, *map(str, arguments)], input=stdin, text=True,
-                                capture_output=True, timeout=120, check=False)
-        if result.returncode != 0:
-            raise AssertionError(f"conclave {arguments} exited {result.returncode}: {result.stdout}{result.stderr}")
-        return result.stdout
+        self.conclave, self.bootstrap = programs["conclave"], f"{self.host}:7400"
 
     def start(self, stderr=None):
         settings = {"controller": ["node.id=1", f"listener={self.host}:7300", f"http.listener={self.host}:7380"],

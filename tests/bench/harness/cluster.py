@@ -3,7 +3,7 @@
 import contextlib
 import os
 
-from conclave_cluster import CONCLAVE, Cluster
+from conclave_cluster import Cluster
 from context import MIB, RECORD
 from processes import run_json
 from waiting import wait_until
@@ -21,9 +21,6 @@ class BenchCluster(Cluster):
         extra = ["--config", f"flush.policy={policy}"] if policy else []
         self.must("topic", "create", topic, "--partitions", partitions, "--replicas", copies, *extra, *arguments)
         self.wait_until_whole(topic, copies, timeout=60 + partitions)
-
-    def partitions(self, topic):
-        return self.json("topic", "describe", topic)["topics"][0]["partitions"]
 
     def wait_until_whole(self, topic, copies, timeout=60):
         wait_until(lambda: all(p["leader"] > 0 and p["high_watermark"] is not None and
@@ -47,10 +44,6 @@ class BenchCluster(Cluster):
 
     def bench_command(self, *arguments):
         return self.command("--timeout", 120, "--output", "json", "bench", *arguments)
-
-    def command(self, *arguments):
-        login = ["--client-config", self.description["client_config_file"]] if self.description["secure"] else []
-        return [CONCLAVE, "--bootstrap", self.bootstrap, *login, *map(str, arguments)]
 
     # --- Nodes
 

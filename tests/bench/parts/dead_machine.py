@@ -14,6 +14,7 @@ import sys
 import tempfile
 import time
 
+from cluster_base import ClusterBase, output_of as _run
 from processes import print_message
 from waiting import span
 
@@ -27,14 +28,6 @@ SLOW_LINK_SECONDS = 30
 TIMEOUT_SECONDS = 120
 
 
-def _run(*command):
-    result = subprocess.run(command, capture_output=True, text=True, timeout=TIMEOUT_SECONDS,
-                            check=False)
-    if result.returncode != 0:
-        raise RuntimeError(f"{' '.join(command)} has failed: {result.stderr}")
-    return result.stdout
-
-
 def _address(machine):
     return f"10.76.0.{machine}"
 
@@ -43,19 +36,20 @@ def _endpoints(port):
     return ",".join(f"{_address(machine)}:{port}" for machine in MACHINES)
 
 
-class _Machines:
+class _Machines(ClusterBase):
     """A running cluster with one topic. `cleanup` is an ExitStack that removes all of it."""
 
     def __init__(self, programs_dir, cleanup):
         self._programs = os.path.abspath(programs_dir)
+        self.conclave, self.bootstrap = os.path.join(self._programs, "conclave"), _endpoints(7400)
         self._cleanup = cleanup
         self._directory = cleanup.enter_context(tempfile.TemporaryDirectory(prefix="dead-machine-"))
         self._hub = os.path.basename(self._directory)
         self._processes = {}
         self._connect()
         self._start_nodes()
-        self._wait_for_brokers()
-        self.ask("topic", "create", TOPIC, "--partitions", "6")
+        self.wait_until_active(len(MACHINES))
+        self.json("topic", "create", TOPIC, "--partitions", "6")
 
     def _connect(self):
         for namespace in [self._hub] + [self._namespace(machine) for machine in MACHINES]:
@@ -73,37 +67,25 @@ class _Machines:
             _run("ip", "-n", namespace, "link", "set", "eth0", "up")
 
     def _start_nodes(self):
-        conclave = os.path.join(self._programs, "conclave")
-        cluster_id, *directory_ids = (_run(conclave, "storage", "random-id").strip()
-                                      for _ in range(len(MACHINES) + 1))
-        voters = ",".join(f"{machine}@{_address(machine)}:7300#{directory_id}"
-                          for machine, directory_id in zip(MACHINES, directory_ids))
+        self.cluster_id = self.random_id()
+        voters = self.voters_at(*_endpoints(7300).split(","))
         for machine in MACHINES:
             address = _address(machine)
             roles = {
-                "controller": ([f"--initial-voters={voters}"],
-                               [f"node.id={machine}", f"listener={address}:7300"]),
-                "broker": ([], [f"broker.id={machine}", f"listener={address}:7400",
-                                f"kafka.listener={address}:9092",
-                                f"controllers={_endpoints(7300)}"]),
+                "controller": (voters, [f"node.id={machine}", f"listener={address}:7300"]),
+                "broker": (None, [f"broker.id={machine}", f"listener={address}:7400",
+                                  f"kafka.listener={address}:9092",
+                                  f"controllers={_endpoints(7300)}"]),
             }
-            for role, (options, settings) in roles.items():
+            for role, (initial_voters, settings) in roles.items():
                 data = os.path.join(self._directory, f"{role}-{machine}")
-                _run(conclave, "storage", "format", f"--data-dir={data}", f"--role={role}",
-                     f"--node-id={machine}", f"--cluster-id={cluster_id}", *options)
+                self.format_directory(data, role, machine, initial_voters)
                 settings += [f"data.dir={data}", "security.insecure=true"]
                 with open(f"{data}.log", "w", encoding="utf-8") as log:
                     self._processes[role, machine] = self.start(
                         [os.path.join(self._programs, f"conclave-{role}")] +
                         [f"--set={setting}" for setting in settings], machine, stdout=log,
                         stderr=log)
-
-    def _wait_for_brokers(self):
-        deadline = time.monotonic() + TIMEOUT_SECONDS
-        while sum(broker["state"] == "active"
-                  for broker in self.ask("broker", "list")["brokers"]) < len(MACHINES):
-            if time.monotonic() > deadline:
-                raise RuntimeError("the brokers have not become active")
 
     def _namespace(self, machine):
         return self._hub if machine is None else f"{self._hub}-{machine}"
@@ -116,19 +98,12 @@ class _Machines:
         self._cleanup.callback(process.kill)
         return process
 
-    def command(self, *arguments):
-        return [os.path.join(self._programs, "conclave"), "--bootstrap", _endpoints(7400),
-                "--output", "json", *arguments]
-
-    def ask(self, *arguments):
-        return json.loads(_run("ip", "netns", "exec", self._hub, *self.command(*arguments)))
-
-    def partitions(self):
-        return self.ask("topic", "describe", TOPIC)["topics"][0]["partitions"]
+    def _output_of(self, *command, stdin=""):
+        return _run("ip", "netns", "exec", self._hub, *command, stdin=stdin)
 
     def choose(self, has_active_controller):
         """Returns the machine with the active controller, or one of the others."""
-        active = self.ask("quorum", "status")["leader_id"]
+        active = self.json("quorum", "status")["leader_id"]
         return random.choice([m for m in MACHINES if (m == active) == has_active_controller])
 
     def set_link(self, machine, state):
@@ -155,20 +130,20 @@ def _under_load(programs_dir, fault, record_size=100):
     with contextlib.ExitStack() as cleanup:
         machines = _Machines(programs_dir, cleanup)
         producer = machines.start(
-            machines.command("bench", "failover", f"--topic={TOPIC}", "--rate=300",
+            machines.command("bench", "failover", "--output=json", f"--topic={TOPIC}", "--rate=300",
                              f"--record-size={record_size}", "--seconds=86400",
                              "--threshold-ms=200"),
             stdout=subprocess.PIPE, stderr=subprocess.PIPE)
         # The random part spreads the faults over the interval between two heartbeats.
         span(WARM_UP_SECONDS + random.random())
-        epochs = sum(partition["leader_epoch"] for partition in machines.partitions())
+        epochs = sum(partition["leader_epoch"] for partition in machines.partitions(TOPIC))
         result = fault(machines)
         producer.send_signal(signal.SIGINT)
         output, errors = producer.communicate(timeout=TIMEOUT_SECONDS)
         report = json.loads(output) if output else {}
         if not report.get("verified"):
             raise RuntimeError(f"the producer has not verified its records: {output} {errors}")
-        elections = sum(partition["leader_epoch"] for partition in machines.partitions()) - epochs
+        elections = sum(partition["leader_epoch"] for partition in machines.partitions(TOPIC)) - epochs
         return result, report["gaps"], elections
 
 

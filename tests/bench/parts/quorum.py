@@ -71,7 +71,7 @@ def fail_over(cluster, number):
     leader = leader_of(cluster)
     begin = time.monotonic()
     leader.kill()
-    cluster.must("topic", "alter", "t0", "--set", f"retention.ms={10**10 + number}")
+    cluster.json("topic", "alter", "t0", "--set", f"retention.ms={10**10 + number}")
     taken = time.monotonic() - begin
     leader.start()
     return taken
@@ -82,7 +82,7 @@ def measure(context):
         cluster.add_voters(2, 3)
         cluster.wait_until_healthy()
         for number in range(TOPICS):
-            cluster.must("topic", "create", f"t{number}", "--partitions", context.amount(100, 1), "--replicas", 1)
+            cluster.json("topic", "create", f"t{number}", "--partitions", context.amount(100, 1), "--replicas", 1)
         done = 0
         for total in context.amount((1_000, 100_000, 250_000, 500_000, 1_000_000), (1_000,)):
             print_message(f"making the changes {done + 1:,} to {total:,}")

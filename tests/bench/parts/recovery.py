@@ -38,7 +38,7 @@ def recovery_point(data):
 def kill_under_load(cluster, folder, size):
     """Returns the bytes that were written after the last recovery point."""
     broker = cluster.brokers[0]
-    produce = [CONCLAVE, "--bootstrap", cluster.bootstrap(), "bench", "produce", "--topic", TOPIC, "--no-verify"]
+    produce = [CONCLAVE, "--bootstrap", cluster.bootstrap, "bench", "produce", "--topic", TOPIC, "--no-verify"]
     print_message(f"writing {size // MIB:,} MiB, and waiting up to a minute for a recovery point")
     output_of(*produce, "--bytes", size)
     # The next recovery point is the end of the log at this moment.
@@ -54,7 +54,7 @@ def kill_under_load(cluster, folder, size):
 
 
 def accepts_records(cluster):
-    result = run(CONCLAVE, "--bootstrap", cluster.bootstrap(), "--timeout", 2, "produce", TOPIC, stdin="again\n")
+    result = run(CONCLAVE, "--bootstrap", cluster.bootstrap, "--timeout", 2, "produce", TOPIC, stdin="again\n")
     return result.returncode == 0
 
 
@@ -71,7 +71,7 @@ def measure(context):
         broker = cluster.brokers[0]
         folder = os.path.join(broker.dir, TOPIC + "-0")
         cluster.wait_until_healthy()
-        cluster.must("topic", "create", TOPIC, "--partitions", 1, "--replicas", 1)
+        cluster.json("topic", "create", TOPIC, "--partitions", 1, "--replicas", 1)
         past = kill_under_load(cluster, folder, context.amount(10 << 30, 128 * MIB))
         os.sync()
         with open("/proc/sys/vm/drop_caches", "w", encoding="ascii") as file:

@@ -11,6 +11,7 @@ import re
 import subprocess
 import urllib.request
 
+from cluster_base import SHARDS, ClusterBase
 from kafka import CLUSTER_ID, SERVER, STORAGE_TOOL
 from loopback import listens, new_addresses, new_host
 from processes import PROGRAM_TIMEOUT_S, check_alive
@@ -20,8 +21,7 @@ from wire import Connection
 
 # This setting of Conclave chooses the transaction protocol of clients. For Kafka, it is a feature.
 TRANSACTION_VERSION = "kafka.transaction.version"
-# On a small machine, a broker would have one shard and no router, unlike on a real server.
-_SHARDS = int(os.environ.get("CONCLAVE_COMPAT_SHARDS", 4))
+_SHARDS = int(os.environ.get("CONCLAVE_COMPAT_SHARDS", SHARDS))
 
 
 class _Cluster:
@@ -51,34 +51,35 @@ class _Cluster:
                        f"the broker at {address} knows all brokers", timeout=240)
 
 
-class ConclaveCluster(_Cluster):
+class ConclaveCluster(_Cluster, ClusterBase):
     def __init__(self, programs, directory, conclave):
         super().__init__(programs, directory)
-        self._conclave = conclave
+        self.conclave = conclave
         self._description = None
         # After Ctrl+C, the thread that owns this cluster may not get to close it.
         programs.at_close(self.close)
 
-    def _command(self, *arguments):
+    def _addresses(self):
+        return self._description["bootstrap"]
+
+    def _output_of(self, *command, stdin=""):
+        return self._programs.output(command, text_input=stdin)
+
+    def _node_command(self, *arguments):
         # The variable keeps this cluster out of the user's list of local clusters.
-        return ["env", f"XDG_STATE_HOME={self._directory}/state", str(self._conclave), "cluster",
-                *map(str, arguments), "--dir", f"{self._directory}/nodes", "--output", "json"]
+        return ["env", f"XDG_STATE_HOME={self._directory}/state",
+                *self.command("cluster", *arguments, "--dir", f"{self._directory}/nodes", "--output", "json")]
 
     def _run(self, *arguments):
-        return self._programs.output(self._command(*arguments))
+        return self._output_of(*self._node_command(*arguments))
 
     def _create(self, *options):
         """Starts a new cluster and returns its description."""
         self._description = json.loads(self._run("start", "--no-console", *options))
         return self._description
 
-    def conclave_command(self):
-        """Returns the program `conclave` with the options for this cluster."""
-        login = ["--client-config", self._description["client_config_file"]] if self.tls else []
-        return [self._conclave, "--bootstrap", self._description["bootstrap"], *login]
-
     def pause_balancer(self):
-        self._programs.output([*self.conclave_command(), "balance", "pause"])
+        self.must("balance", "pause")
 
     def metric(self, broker, series, default=None):
         """Returns a broker's value of a series, which is a name with its labels."""
@@ -119,13 +120,13 @@ class ConclaveCluster(_Cluster):
         self._wait_until_ready()
 
     def ended_nodes(self):
-        status = subprocess.run(self._command("status"), capture_output=True, text=True,
+        status = subprocess.run(self._node_command("status"), capture_output=True, text=True,
                                 timeout=PROGRAM_TIMEOUT_S, check=False)
         return [node["name"] for node in json.loads(status.stdout)["nodes"] if node["pid"] is None]
 
     def close(self):
         # The nodes are daemons. This also works after the other programs have been stopped.
-        subprocess.run(self._command("kill", "--all"), capture_output=True,
+        subprocess.run(self._node_command("kill", "--all"), capture_output=True,
                        timeout=PROGRAM_TIMEOUT_S, start_new_session=True, check=False)
 
 

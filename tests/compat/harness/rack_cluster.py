@@ -19,7 +19,3 @@ class RackCluster(ConclaveCluster):
         self.racks = {broker: node["rack"] for broker, node in self._nodes.items()}
         self.grpc_bootstrap = ",".join(node["endpoint"] for node in self._nodes.values())
         return description
-
-    def client_command(self, *arguments):
-        """Returns the command line that runs the conclave command against this cluster."""
-        return [self._conclave, "--bootstrap", self.grpc_bootstrap, *arguments]

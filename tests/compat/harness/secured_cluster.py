@@ -1,6 +1,5 @@
 """A local cluster of Conclave with TLS, logins and ACLs."""
 
-import json
 import ssl
 import uuid
 from pathlib import Path
@@ -31,6 +30,7 @@ class SecuredCluster(ConclaveCluster):
     def _create(self, *options):
         it = super()._create("--secure", *options)
         self.nodes = {node["name"]: node for node in it["nodes"]}
+        self.client_config = it["client_config_file"]
         self.ca_file = it["ca_file"]
         self.authority = it["authority_dir"]
         self.admin_properties = it["kafka_properties_file"]
@@ -51,12 +51,6 @@ class SecuredCluster(ConclaveCluster):
         super()._configure(broker, {"listeners": f"plain=kafka://{self.sasl_plaintext_bootstrap}",
                                     "sasl.plaintext.listeners": "plain", **settings})
 
-    def conclave(self, *arguments, config=None, text_input=""):
-        """Runs the conclave command as admin, or with the file `config`, and returns its JSON."""
-        return json.loads(self._programs.output(
-            [self._conclave, "--client-config", config or self._description["client_config_file"],
-             "--output", "json", *arguments], text_input=text_input))
-
     def wait_for_changes(self):
         """Waits until all brokers know the present users, ACLs and quotas."""
         # Brokers apply metadata in order, so they learn of this topic after the earlier changes.
@@ -65,14 +59,13 @@ class SecuredCluster(ConclaveCluster):
     def add_user(self, user):
         """Creates a user without permissions, and returns its password."""
         password = str(uuid.uuid4())
-        self.conclave("user", "add", user, text_input=password)
+        self.must("user", "add", user, stdin=password)
         return password
 
     def certificate(self, user, *options):
         """Returns a new directory with ca.crt, and with the user's tls.crt and tls.key."""
         directory = self._directory / f"{user}.tls"
-        self.conclave("cert", "client", directory, "--user", user, *options,
-                      "--authority", self.authority)
+        self.must("cert", "client", directory, "--user", user, *options, "--authority", self.authority)
         return directory
 
     def token(self, user):

@@ -21,7 +21,7 @@ def _run_test(session, program, test, cluster, login=None):
     log = session.new_directory(test) / "log"
     if login is None and cluster.tls:
         files = cluster.certificate(test)
-        cluster.conclave("acl", "add", "--user", test, "--admin")
+        cluster.json("acl", "add", "--user", test, "--admin")
         cluster.wait_for_changes()
         login = {"KGO_TEST_TLS": f"ca:{files}/ca.crt,cert:{files}/tls.crt,key:{files}/tls.key"}
     code = session.programs.run_logged(
@@ -37,7 +37,7 @@ def _run_test(session, program, test, cluster, login=None):
 def _run_scram_test(session, program, test, cluster):
     """The test logs in on a listener with SASL_PLAINTEXT."""
     password = cluster.add_user(test)
-    cluster.conclave("acl", "add", "--user", test, "--admin")
+    cluster.json("acl", "add", "--user", test, "--admin")
     cluster.wait_for_changes()
     seeds = cluster.sasl_plaintext_bootstrap
     _run_test(session, program, test, cluster,

@@ -43,7 +43,7 @@ class Link:
         """Like run(), for a command that may time out without a fault, because it waits for clients."""
         def attempt():
             try:
-                self._copy.command("link", verb, self._name, *options, timeout=30)
+                self._copy.must("link", verb, self._name, *options, timeout=30)
                 return True
             except CommandFailed as failure:
                 self._soak.journal.note(str(failure))

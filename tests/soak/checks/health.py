@@ -13,8 +13,8 @@ def use_all_partitions(cluster, timeout):
     """Writes and reads each partition of HealthProbe's topic with new clients. Returns the error, or None."""
     lines = "".join(json.dumps({"partition": it, "value": "probe"}) + "\n" for it in range(_PARTITIONS))
     try:
-        cluster.command("produce", _TOPIC, "--format", "json", "--keep-partitions", stdin=lines, timeout=timeout)
-        cluster.command("consume", _TOPIC, "--tail", 1, "--exit-at-end", timeout=timeout)
+        cluster.must("produce", _TOPIC, "--format", "json", "--keep-partitions", stdin=lines, timeout=timeout)
+        cluster.must("consume", _TOPIC, "--tail", 1, "--exit-at-end", timeout=timeout)
     except CommandFailed as failure:
         return str(failure)
     return None

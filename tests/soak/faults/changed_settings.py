@@ -6,7 +6,7 @@ import re
 def inject(fault):
     soak, random = fault.soak, fault.random
     # Versions before 0.3.0 lack the command.
-    if not re.search(r"(?m)^ +config ", fault.cluster.command("--help")):
+    if not re.search(r"(?m)^ +config ", fault.cluster.must("--help")):
         return
     broker = fault.take("broker")
     # All clients must be able to read the converted batches, and KafkaJS knows only gzip.

@@ -13,5 +13,5 @@ def inject(fault):
         fault.hold()
         node.stop()
         disk.replace()
-        fault.cluster.format(node, disk)
+        fault.cluster.format_directory(disk.path, node.role, node.id)
         node.start()

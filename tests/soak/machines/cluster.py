@@ -4,6 +4,7 @@ import itertools
 import json
 import re
 
+from cluster_base import SHARDS, ClusterBase
 from machines.node import Node
 from machines.system import CommandFailed, run
 
@@ -18,7 +19,7 @@ _CONTROLLER_SETTINGS = {
     "balance.broker.gone.ms": "30s",
 }
 _BROKER_SETTINGS = {
-    "broker.threads": 4,
+    "broker.threads": SHARDS,
     "file.delete.delay.ms": "10s",
     "log.retention.check.interval.ms": "2s",
     "log.cleaner.backoff.ms": "2s",
@@ -28,7 +29,7 @@ _BROKER_SETTINGS = {
 }
 
 
-class Cluster:
+class Cluster(ClusterBase):
     """Starts with three controllers and four brokers. New processes and the commands of the operator
     use the directory `programs`. The names of its machines and files begin with `prefix`. The nodes
     load the libraries `preloads`, and `device_program` serves their disks."""
@@ -37,23 +38,17 @@ class Cluster:
         self.directory, self.programs, self.prefix = directory, programs, prefix
         self.preloads, self.device_program, self.journal = preloads, device_program, journal
         self.network, self.store = network, store
-        self._authority = directory / f"{prefix}authority"
-        self.ca_file = self._authority / "ca.crt"
+        self.create_authority(directory / f"{prefix}authority", directory / f"{prefix}admin")
+        self.ca_file = self.authority / "ca.crt"
         self.controllers, self.brokers = [], []
         self._broker_ids = itertools.count(1)
-        self._id = self._local("cert", "authority", self._authority,
-                               "--new-cluster")["certificates"][0]["cluster_id"]
-        self._credentials = directory / f"{prefix}admin/client.toml"
-        self._local("cert", "client", self._credentials.parent, "--authority", self._authority,
-                    "--user", "root", "--admin")
 
     def start(self):
         self.store.start()
         self.controllers = [Node(self, "controller", number) for number in (1, 2, 3)]
-        voters = ",".join(f"{node.id}@{node.address}#{self._local('storage', 'random-id')['id']}"
-                          for node in self.controllers)
+        voters = self.voters_at(*(node.address for node in self.controllers))
         for node in self.controllers:
-            self.format(node, node.disks[0], "--initial-voters", voters)
+            self.format_directory(node.disks[0].path, node.role, node.id, voters)
             self._install(node, {"node.id": node.id, "data.dir": node.disks[0].path,
                                  "listener": "0.0.0.0:7300", **_CONTROLLER_SETTINGS})
         for rack in [*RACKS, RACKS[0]]:
@@ -65,7 +60,7 @@ class Cluster:
         # Only with one directory, which is the default, do shards run on network and sync threads.
         node = Node(self, "broker", number, disks=1 + number % 2)
         for disk in node.disks:
-            self.format(node, disk)
+            self.format_directory(disk.path, node.role, node.id)
         self._install(node, {
             "broker.id": node.id, "rack": rack, "data.dirs": [disk.path for disk in node.disks],
             "controllers": [controller.address for controller in self.controllers],
@@ -73,47 +68,47 @@ class Cluster:
             "kafka.advertised.listener": f"{node.host.name}:9092", **_BROKER_SETTINGS})
         return node
 
-    def format(self, node, disk, *options):
-        """Formats an empty disk, and returns the id of its directory."""
-        return self._local("storage", "format", "--role", node.role, "--node-id", node.id, "--data-dir",
-                           disk.path, f"--cluster-id={self._id}", *options)["directory_id"]
-
     def nodes(self):
         return self.controllers + self.brokers
 
     def bootstrap(self, kafka=False):
         return ",".join(f"{node.host.name}:9092" if kafka else node.address for node in self.brokers)
 
-    def command(self, *arguments, stdin="", timeout=15):
-        """Runs the conclave command as the administrator, and returns its output."""
-        return run(self.programs / "conclave", "--bootstrap", self.bootstrap(), "--timeout", timeout,
-                   "--client-config", self._credentials, *arguments, stdin=stdin, timeout=timeout + 300)
+    @property
+    def conclave(self):
+        return self.programs / "conclave"
+
+    def must(self, *arguments, stdin="", timeout=15):
+        """Runs the conclave command as the administrator. Returns its output, or raises CommandFailed."""
+        return run(*self.command("--timeout", timeout, *arguments), stdin=stdin, timeout=timeout + 300)
+
+    def _addresses(self):
+        return self.bootstrap()
+
+    def _output_of(self, *command, stdin=""):
+        return run(*command, stdin=stdin)
 
     def health(self):
         """Returns the report of `cluster health`, or None if no controller answers."""
         try:
-            return json.loads(self.command("cluster", "health", "--output", "json"))
+            return self.json("cluster", "health")
         except CommandFailed as failure:
             return json.loads(failure.output) if '"findings"' in failure.output else None
 
-    def _local(self, *arguments):
-        return json.loads(run(self.programs / "conclave", *arguments, "--output", "json"))
-
     def has_undelete(self):
         """Versions before 0.3.0 lack the command."""
-        return "undelete" in self.command("topic", "--help")
+        return "undelete" in self.must("topic", "--help")
 
     def has_share_groups(self):
         """Versions before 0.4.0 lack the option."""
-        return "--share-group" in self.command("consume", "--help")
+        return "--share-group" in self.must("consume", "--help")
 
     def supports_bucket(self):
         """Versions before 0.3.0 lack the command, and refuse its settings."""
-        return bool(re.search(r"(?m)^ +bucket ", run(self.programs / "conclave", "--help")))
+        return bool(re.search(r"(?m)^ +bucket ", run(self.conclave, "--help")))
 
     def _install(self, node, settings):
-        self._local("cert", "node", node.directory / "tls", "--authority", self._authority,
-                    "--role", node.role, "--node-id", node.id, "--host", node.host.name)
+        self.create_certificate(node.directory / "tls", node.role, node.id, node.host.name)
         node.settings = {"tls.dir": node.directory / "tls", "advertised.listener": node.address,
                          "http.listener": "0.0.0.0:7480", **settings}
         node.start()

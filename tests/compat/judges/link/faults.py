@@ -100,7 +100,7 @@ def _compare(source, copy):
 
 def killed_leaders(session, source, copy, _):
     load = _prepare(source)
-    session.programs.output([*copy.conclave_command(), "link", "check", "--from", source.bootstrap])
+    session.programs.output([*copy.command(), "link", "check", "--from", source.bootstrap])
     link = Link(session, source, copy, "faults", "|".join(_TOPICS))
     for victims in ([copy], [source], [copy, source]):
         dead = [(cluster, _kill_leader(cluster, load)) for cluster in victims]

@@ -18,7 +18,7 @@ class Link:
 
     def run(self, verb, *arguments, timeout=120):
         return json.loads(self._programs.output([
-            *self._copy.conclave_command(), "link", verb, self._name, *arguments,
+            *self._copy.command(), "link", verb, self._name, *arguments,
             "--output", "json", "--timeout", timeout]))
 
     def wait_for(self, topic):

@@ -24,7 +24,7 @@ def _options(session, settings):
 
 def _check(session, copy, settings, *options):
     return session.programs.output(
-        [*copy.conclave_command(), "link", "check", *_options(session, settings), *options])
+        [*copy.command(), "link", "check", *_options(session, settings), *options])
 
 
 def _copy_record(link, source, topic):
@@ -86,7 +86,7 @@ def _least_permissions(session, source, copy, _):
     expect_in("conclave user add admin", _check(session, copy, settings))
     link = Link(session, source, copy, topic, login=_options(session, settings))
     _copy_record(link, source, topic)
-    wait_until(lambda: "shop" in session.programs.output([*copy.conclave_command(), "acl", "list"]),
+    wait_until(lambda: "shop" in session.programs.output([*copy.command(), "acl", "list"]),
                "the ACL is copied")
     link.run("promote")
 

@@ -21,7 +21,7 @@ def _check_description(session, cluster, group):
     """Conclave's command must name the two members that still use the classic protocol."""
     if session.against != "conclave":
         return
-    describe = [*cluster.conclave_command(), "group", "describe", group]
+    describe = [*cluster.command(), "group", "describe", group]
     described = json.loads(session.programs.output([*describe, "--output", "json"]))
     members = described["groups"][0]["members"]
     classic = sorted(it["member_id"] for it in members if it["is_classic"])

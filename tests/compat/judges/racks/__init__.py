@@ -37,8 +37,8 @@ def _librdkafka(_session, cluster, topic):
 
 
 def _command(_session, cluster, topic, *options):
-    return cluster.client_command("consume", topic, "--from-beginning", "--rack",
-                                  cluster.racks[_NEAR], *options)
+    return cluster.command("consume", topic, "--from-beginning", "--rack",
+                           cluster.racks[_NEAR], *options)
 
 
 def _command_in_group(session, cluster, topic):

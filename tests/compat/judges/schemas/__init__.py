@@ -73,7 +73,7 @@ def _round_trip(schema_format, place, session, cluster):
         session.programs.output(["env", f"PYTHONPATH={packages}:{generated}", sys.executable,
                                  _HERE / "produce.py", cluster.bootstrap, registry.url, topic,
                                  schema_format, place])
-        where = (session, cluster.conclave_command(), registry, topic)
+        where = (session, cluster.command(), registry, topic)
         expect_equal(_search_with_command(*where, "--contains", "zoë <m")[1:], expected,
                      "the second record with the text")
         for field in "customer.city=Paris", f"order_id={2**53 + 2}":

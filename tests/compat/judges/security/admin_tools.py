@@ -25,13 +25,13 @@ def _acls(session, cluster):
     def listed():
         return sorted(" ".join(acl[field] for field in (
             "permission", "operation", "resource_type", "pattern", "name", "host"))
-            for acl in cluster.conclave("acl", "list", "--user", "acls")["acls"]
+            for acl in cluster.json("acl", "list", "--user", "acls")["acls"]
             if acl["principal"] == "User:acls")
 
     consumer = "--allow-principal User:acls --consumer --topic a --group b"
     tool(f"--add {consumer}")
-    cluster.conclave("acl", "add", "--user", "acls", "--deny", "--operation", "write",
-                     "--topic-prefix", "c", "--host", "10.0.0.1")
+    cluster.json("acl", "add", "--user", "acls", "--deny", "--operation", "write",
+                 "--topic-prefix", "c", "--host", "10.0.0.1")
     denial = "deny write topic prefixed c 10.0.0.1"
     expect_equal(listed(), ["allow describe topic literal a *", "allow read group literal b *",
                             "allow read topic literal a *", denial], "the ACLs")
@@ -51,7 +51,7 @@ def _users(session, cluster):
         run_tool(session, cluster, "ConfigCommand", f"--user scram {arguments}", *patterns)
 
     def mechanisms():
-        return [it["mechanisms"] for it in cluster.conclave("user", "list")["users"]
+        return [it["mechanisms"] for it in cluster.json("user", "list")["users"]
                 if it["name"] == "scram"]
 
     def logs_in(password):
@@ -62,7 +62,7 @@ def _users(session, cluster):
             "bootstrap": f'"{cluster.nodes["broker-1"]["endpoint"]}"', "user": '"scram"',
             "ca.file": f'"{cluster.ca_file}"', "password.file": '"password"'})
         try:
-            cluster.conclave("topic", "list", config=config)
+            cluster.json("topic", "list", "--client-config", config)
         except ProgramFailed as failure:
             assert "the user name or the password is wrong" in str(failure), str(failure)
             return False
@@ -85,11 +85,11 @@ def _quotas(session, cluster):
 
     def listed():
         return {it["client_id"]: (it["produce_bytes_per_second"], it["fetch_bytes_per_second"])
-                for it in cluster.conclave("quota", "list")["quotas"] if it["user"] == "quotas"}
+                for it in cluster.json("quota", "list")["quotas"] if it["user"] == "quotas"}
 
     tool("--alter --user quotas --add-config producer_byte_rate=1000,consumer_byte_rate=2000")
     tool("--alter --user quotas --client-defaults --add-config consumer_byte_rate=3000")
-    cluster.conclave("quota", "set", "--user", "quotas", "--client-id", "c", "--produce", "4KiB")
+    cluster.json("quota", "set", "--user", "quotas", "--client-id", "c", "--produce", "4KiB")
     expect_equal(listed(), {None: (1000, 2000), "": (None, 3000), "c": (4096, None)}, "the quotas")
     tool("--describe --entity-type users", r"'quotas' are .*producer_byte_rate=1000\b")
     tool("--describe --user quotas --client c", r"'quotas', client-id 'c' are \S+_rate=4096\b")

@@ -44,7 +44,7 @@ def _accepted(name, log_in, session, cluster):
     user = topic = f"grpcurl-{name}"
     options, env = log_in(cluster, user)
     options += ["-cacert", cluster.ca_file]
-    cluster.conclave("acl", "add", "--user", user, "--operation", "describe", "--topic", topic)
+    cluster.json("acl", "add", "--user", user, "--operation", "describe", "--topic", topic)
     topics.create(cluster, topic)
     code, output = _call(session, cluster, [*options, "-d", '{"all_topics": true}'],
                          "MetadataService/GetMetadata", env)

@@ -99,13 +99,13 @@ def _wrong_password(session, cluster):
 def _denied(resource, protocol, session, cluster):
     """Both users may describe the topic. The consumer lacks only the right to read `resource`."""
     it = _Clients(session, cluster, f"denied-{resource}-{protocol}", protocol=protocol)
-    cluster.conclave("acl", "add", "--user", f"{it.name}-producer", "--user", f"{it.name}-consumer",
-                     "--operation", "describe", "--topic", it.name)
-    cluster.conclave("acl", "add", "--user", f"{it.name}-consumer", "--operation", "read",
-                     "--topic" if resource == "group" else "--group", it.name)
+    cluster.json("acl", "add", "--user", f"{it.name}-producer", "--user", f"{it.name}-consumer",
+                 "--operation", "describe", "--topic", it.name)
+    cluster.json("acl", "add", "--user", f"{it.name}-consumer", "--operation", "read",
+                 "--topic" if resource == "group" else "--group", it.name)
     # Only a user who may write to some topic gets a producer id.
-    cluster.conclave("acl", "add", "--user", f"{it.name}-producer", "--producer",
-                     "--topic", "other")
+    cluster.json("acl", "add", "--user", f"{it.name}-producer", "--producer",
+                 "--topic", "other")
     cluster.wait_for_changes()
     _expect_errors(it, "TopicAuthorization", f"{resource.title()}Authorization")
     expect_equal(topics.read(cluster, it.name), {}, "the records")
@@ -131,7 +131,7 @@ def _transactional_id(session, cluster):
 
 def _throttled(session, cluster):
     it = _Clients(session, cluster, "throttled")
-    cluster.conclave("quota", "set", "--user", "throttled-producer", "--produce", "128KiB")
+    cluster.json("quota", "set", "--user", "throttled-producer", "--produce", "128KiB")
     report = it.allow("producer").run("exceed-quota")
     assert int(report["throttle-ms"]) > 0, "the producer reports no throttle time"
     expect_equal((report["retries"], len(topics.read(cluster, it.name))), ("0", 20),

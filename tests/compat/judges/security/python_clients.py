@@ -16,8 +16,8 @@ def _exchange(source, mechanism, session, cluster):
     settings = {"bootstrap_servers": cluster.bootstrap, "ssl_cafile": cluster.ca_file,
                 "security_protocol": "SASL_SSL", "sasl_mechanism": mechanism,
                 "sasl_plain_username": name, "sasl_plain_password": cluster.add_user(name)}
-    cluster.conclave("acl", "add", "--user", name, "--producer", "--consumer", "--topic", name,
-                     "--group", name)
+    cluster.json("acl", "add", "--user", name, "--producer", "--consumer", "--topic", name,
+                 "--group", name)
     topics.create(cluster, name)
     path = "" if source == "debian-kafka-python" else ":".join(map(str, install.kafka_python()))
     version = session.programs.output(

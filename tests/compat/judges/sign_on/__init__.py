@@ -87,7 +87,7 @@ def removed_group(site):
 def outage(site):
     site.log_in()
     site.provider.configure(down=True)
-    wait_until(lambda: "cannot fetch the keys" in str(site.cluster.conclave("cluster", "health")),
+    wait_until(lambda: "cannot fetch the keys" in str(site.cluster.json("cluster", "health")),
                "the health reports the outage")
     site.page.open(site.url + "/acls")
     site.page.expect_row("Group:staff")

@@ -56,12 +56,12 @@ class Site:
 
     def _start_console(self):
         directory, cluster = self._session.directory, self.cluster
-        cluster.conclave("acl", "add", "--token-group", "staff", "--operation", "describe", "--cluster")
-        cluster.conclave("cert", "server", directory / "tls", "--host", self._address.split(":")[0],
-                         "--authority", cluster.authority)
+        cluster.json("acl", "add", "--token-group", "staff", "--operation", "describe", "--cluster")
+        cluster.json("cert", "server", directory / "tls", "--host", self._address.split(":")[0],
+                     "--authority", cluster.authority)
         (directory / "secret").write_text(_SECRET, encoding="ascii")
         self._stack.enter_context(self._session.programs.running(
-            [*cluster.conclave_command(), "console", "--listen", self._address,
+            [*cluster.command(), "console", "--listen", self._address,
              "--tls-dir", directory / "tls", "--oidc-issuer", self.provider.url,
              "--oidc-client-id", "console", "--oidc-client-secret-file", directory / "secret",
              "--oidc-scopes", "cluster", "--oidc-resource", "urn:conclave"], directory / "console.log"))
