@@ -258,7 +258,11 @@ class ProtectionTest(BrowserTest):
     def test_bad_requests_get_errors(self):
         admin = self.api_of("admin")
         for body in (b"", b"{", b"[]", b"\xff", b'{"unknown": 1}', b'{"topic":' * 5000, b'{"ranges": [{"end": 1e99}]}', b"{}"):
-            self.assertEqual(admin.request("POST", "/api/ReadRecords", body).status, 400, body[:30])
+            for method in ("ReadRecords", "ListResetOffsets"):
+                self.assertEqual(admin.request("POST", "/api/" + method, body).status, 400, body[:30])
+        for depth, problem in ((100_000, b"does not describe a reset"), (1_000_000, b"too many items")):
+            body = '{"target": {}, "partitions": ' + "[" * depth + "]" * depth + "}"
+            self.assertIn(problem, admin.request("POST", "/api/ListResetOffsets", body).body)
         self.assertEqual(admin.call("ReadRecords", {**read_request("open"), "maxFetchBytes": 2**31 - 1})[0], 400)
         self.assertIn("too many items", admin.call("CreateTopics", {"topics": [{}] * 100_000})[1]["message"])
         self.assertEqual(admin.call("Unknown")[0], 404)

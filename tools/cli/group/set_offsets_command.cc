@@ -1,6 +1,5 @@
 #include "tools/cli/group/set_offsets_command.h"
 
-#include <algorithm>
 #include <iostream>
 #include <map>
 #include <memory>
@@ -17,6 +16,7 @@
 #include "tools/cli/session/data_session.h"
 #include "tools/cli/session/topic_error.h"
 #include "tools/inspect/share_progress.h"
+#include "tools/reset/offset_reset.h"
 
 namespace conclave::tools {
 namespace {
@@ -56,47 +56,16 @@ v1::OffsetSpec SpecOf(const SetOffsetsArguments& arguments) {
   return arguments.to == kBeginning ? v1::OFFSET_SPEC_EARLIEST : v1::OFFSET_SPEC_LATEST;
 }
 
-// Returns the new committed offset for a partition, for which the leader returned `answer`.
-absl::StatusOr<Offset> TargetIn(const SetOffsetsArguments& arguments, PartitionIndex partition,
-                                const client::OffsetAnswer& answer) {
-  int64_t offset = 0;
-  if (!arguments.list.empty()) {
-    offset = arguments.list.at(partition).value();
-    // A list restores earlier offsets, which retention may have passed.
-    if (Offset(offset) < answer.log_start) return Offset(offset);
-  } else if (!absl::SimpleAtoi(arguments.to, &offset)) {
-    // If no record is that new, the group continues with the next record that arrives.
-    return answer.offset < Offset(0) ? answer.high_watermark : answer.offset;
-  }
-  if (Offset(offset) >= answer.log_start && Offset(offset) <= answer.high_watermark) {
-    return Offset(offset);
-  }
-  return MakeError(
-      v1::OFFSET_OUT_OF_RANGE,
-      absl::StrCat("offset ", offset, " is not in ",
-                   ToString(client::TopicPartition{arguments.topic, partition}),
-                   ", whose log has the offsets from ", answer.log_start.value(), " to ",
-                   answer.high_watermark.value(),
-                   "; nothing was changed. Use an offset in this range, or --partition to select "
-                   "partitions"));
-}
-
 using LeaderAnswers = std::map<PartitionIndex, client::OffsetAnswer>;
 
-// Also fills `logs` for the same partitions.
-absl::StatusOr<OffsetList> FindTargets(DataSession& session, const SetOffsetsArguments& arguments,
-                                       LeaderAnswers& logs) {
+absl::Status AskLeaders(DataSession& session, const SetOffsetsArguments& arguments,
+                        LeaderAnswers& logs) {
   session.MakeConsumer(client::ResetPolicy::kNone);
   ASSIGN_OR_RETURN(const auto partitions, session.Chosen(arguments.topic, arguments.partitions));
   ASSIGN_OR_RETURN(const auto answers, session.ListOffsets(arguments.topic, partitions,
                                                            SpecOf(arguments), arguments.timestamp));
-  OffsetList targets;
-  for (size_t i = 0; i < answers.size(); ++i) {
-    ASSIGN_OR_RETURN(const auto target, TargetIn(arguments, partitions[i], answers[i]));
-    targets[partitions[i]] = target;
-    logs[partitions[i]] = answers[i];
-  }
-  return targets;
+  for (size_t i = 0; i < answers.size(); ++i) logs[partitions[i]] = answers[i];
+  return absl::OkStatus();
 }
 
 struct GroupNow {
@@ -130,13 +99,23 @@ absl::StatusOr<GroupNow> FindGroup(AdminSession& session, const SetOffsetsArgume
   return now;
 }
 
-// In a partition without a committed offset, the group may not have read any record.
-void KeepLowerOffsets(const GroupNow& group, const LeaderAnswers& logs, OffsetList& targets) {
-  for (auto& [partition, target] : targets) {
-    const auto committed = group.committed.find(partition);
-    target = std::min(target, committed == group.committed.end() ? logs.at(partition).log_start
-                                                                 : committed->second);
+absl::StatusOr<OffsetList> FindTargets(const SetOffsetsArguments& arguments, const GroupNow& group,
+                                       const LeaderAnswers& logs) {
+  OffsetList targets;
+  for (const auto& [partition, log] : logs) {
+    OffsetReset reset = {.partition = ToString(client::TopicPartition{arguments.topic, partition}),
+                         .log_start = log.log_start.value(),
+                         .high_watermark = log.high_watermark.value(),
+                         .no_skip = arguments.no_skip,
+                         .is_undo = !arguments.list.empty()};
+    if (!absl::SimpleAtoi(arguments.to, &reset.target))
+      reset.target = (reset.is_undo ? arguments.list.at(partition) : log.offset).value();
+    if (group.committed.contains(partition))
+      reset.committed = group.committed.at(partition).value();
+    ASSIGN_OR_RETURN(const int64_t offset, OffsetAfter(reset));
+    targets[partition] = Offset(offset);
   }
+  return targets;
 }
 
 absl::Status Commit(AdminSession& session, const SetOffsetsArguments& arguments,
@@ -197,17 +176,17 @@ void PrintNewOffsets(const Globals& globals, const SetOffsetsArguments& argument
 }
 
 int SetOffsets(const Globals& globals, const SetOffsetsArguments& arguments) {
-  absl::StatusOr<OffsetList> targets;
   LeaderAnswers logs;
   const int looked_up = WithDataSession(globals, [&](DataSession& session) -> int {
-    targets = FindTargets(session, arguments, logs);
-    return targets.ok() ? kDone : ReportTopicError(globals, arguments.topic, targets.status());
+    const absl::Status asked = AskLeaders(session, arguments, logs);
+    return asked.ok() ? kDone : ReportTopicError(globals, arguments.topic, asked);
   });
   if (looked_up != kDone) return looked_up;
   return WithSession(globals, [&](AdminSession& session) -> int {
     const auto before = FindGroup(session, arguments);
     if (!before.ok()) return Report(before.status());
-    if (arguments.no_skip) KeepLowerOffsets(*before, logs, *targets);
+    const auto targets = FindTargets(arguments, *before, logs);
+    if (!targets.ok()) return Report(targets.status());
     if (!arguments.dry_run) {
       const absl::Status committed = Commit(session, arguments, *before, logs, *targets);
       if (!committed.ok()) return Report(committed);

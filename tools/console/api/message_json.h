@@ -20,6 +20,9 @@ std::string ToJson(const google::protobuf::Message& message);
 // counts as five. The memory for a request and its response grows with this number.
 size_t CountValuesAtMost(const std::string& json);
 
+// Returns INVALID_REQUEST if the text has too many values.
+absl::Status CheckValueCount(const std::string& json);
+
 // Returns INVALID_REQUEST if `json` is not such a message, or has too many values. The error never
 // quotes the input, which may contain a password.
 absl::Status ParseJson(const std::string& json, google::protobuf::Message& message);

@@ -12,6 +12,7 @@
 #include "tools/console/api/leader_requests.h"
 #include "tools/console/api/message_json.h"
 #include "tools/console/api/record_methods.h"
+#include "tools/console/api/reset_offsets.h"
 
 namespace conclave::tools::console {
 
@@ -155,6 +156,8 @@ const std::map<std::string, ApiMethod>& ApiMethods() {
 
       {"ListGroups", From(kRead, &ListGroupSummaries)},
       {"DescribeGroup", From(kRead, &GetGroupDetails)},
+      {"ListResetOffsets",
+       {false, [](auto& cluster, auto*, auto& json) { return ListResetOffsets(cluster, json); }}},
       {"SetOffsets", From(kChange, &SetGroupOffsets)},
       {"DeleteGroup", From(kChange, &DeleteGroup)},
 

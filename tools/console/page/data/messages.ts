@@ -120,6 +120,7 @@ export interface OffsetResult {
   partition: number;
   error?: ItemError;
   offset: Int64;
+  leaderEpoch: number;
   logStartOffset: Int64;
   highWatermark: Int64;
   lastStableOffset?: Int64;

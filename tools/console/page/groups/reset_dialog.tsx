@@ -9,23 +9,24 @@ import { PartitionOptions } from "../records/query_form";
 import { visible, visibleText } from "../text/bytes";
 import { command } from "../text/command";
 import { number } from "../text/format";
-import { commitPlan, NewOffset, PartitionName, planReset, Target, undoCommands, withoutSkips } from "./reset_plan";
+import { commitPlan, NewOffset, planReset, Reset, undoCommands } from "./reset_plan";
 import { ResetPreview } from "./reset_preview";
 import { useTarget } from "./reset_target";
 
 /** Returns the plan for the present input, never one for an earlier input. */
-function usePlan(partitions: PartitionName[], target?: Target): Reading<NewOffset[]> {
-  const input = JSON.stringify([partitions, target]);
+function usePlan(group: GroupDetails, reset?: Reset): Reading<NewOffset[]> {
+  // Members change the offsets all the time, but a reset is possible only after they have stopped.
+  const input = JSON.stringify([reset, group.summary.members > 0 || group.partitions.map((row) => row.committed)]);
   const [plan, setPlan] = useState<Reading<NewOffset[]> & { input?: string }>({});
   useEffect(() => {
     const controller = new AbortController();
     const ask = () =>
-      planReset(partitions, target!, controller.signal).then(
+      planReset(reset!, group.partitions, controller.signal).then(
         (data) => setPlan({ input, data }),
         (error) => controller.signal.aborted || setPlan({ input, error: toApiError(error) }),
       );
     // A search by time reads from disks, so it waits until the user has stopped typing.
-    const timer = target && setTimeout(ask, 250);
+    const timer = reset && setTimeout(ask, 250);
     return () => {
       clearTimeout(timer);
       controller.abort();
@@ -88,11 +89,10 @@ export function ResetDialog({ group, close }: { group: GroupDetails; close: () =
   const { name, members } = group.summary;
   const { fields, target, options } = useTarget();
   const scope = useScope(group);
-  const found = usePlan(scope.partitions, target);
   // A user who goes back in time does not expect that a lagging partition jumps forward.
   const [prefersNoSkip, setPrefersNoSkip] = useState(true);
   const neverSkips = target?.kind === "time" && prefersNoSkip;
-  const plan = { ...found, data: found.data && (neverSkips ? withoutSkips(found.data, group.partitions) : found.data) };
+  const plan = usePlan(group, target && { partitions: scope.partitions, target, noSkip: neverSkips });
   const commands = scope.topics.map((topic) =>
     command("offsets set", [name, topic], { ...options, partition: scope.partition, "no-skip": neverSkips }),
   );
