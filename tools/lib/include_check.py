@@ -11,22 +11,19 @@ import concurrent.futures
 import hashlib
 import json
 import os
-import re
 import subprocess
 import sys
 from pathlib import Path
+
+from compile_commands import split
 
 
 def commands_by_file(actions, directory):
     """Leaves out the first file of each group, because the build compiles nothing before it."""
     commands = {}
     for action in actions:
-        words = list(action["arguments"])
-        group = directory / words[words.index("-c") + 1]
-        for option in ("-c", "-o", "-MF"):
-            del words[words.index(option):words.index(option) + 2]
-        words.remove("-MD")
-        for file in re.findall(r'(?m)^#line 1 "(.*)"$', group.read_text(encoding="utf-8"))[1:]:
+        words, files = split(action, directory)
+        for file in files[1:]:
             commands[file] = [*words, "-fsyntax-only", file]
     return commands
 
