@@ -47,7 +47,10 @@ system_has_packages() (
 )
 
 # Succeeds if a script must continue in tools/container.
-needs_container() { [ -n "${CONCLAVE_CONTAINER:-}" ] || ! system_has_packages; }
+needs_container() {
+  [ -n "${CONCLAVE_CONTAINER:-}" ] || ! system_has_packages || return 1
+  message "continuing in the development container"
+}
 
 # Installs the Debian packages that are missing: those in tools/lib/packages, and the arguments.
 install_packages() {
