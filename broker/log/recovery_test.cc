@@ -582,7 +582,7 @@ TEST(RecoveryTest, BatchesWithADecreasingEpochAreRemoved) {
 // Otherwise the log would miss all later leader epochs, and would make its followers truncate
 // committed records.
 TEST(DerivedStateRecoveryTest, ADamagedBaseOffsetIsDamageAndHidesNoLaterEpoch) {
-  FaultFileSystem fs(1);
+  SimFileSystem fs;
   auto log = log_testing::Open(fs, log_testing::SmallSegments());
   for (int i = 0; i < 100; ++i) log_testing::Append(*log, {}, LeaderEpoch(1 + i / 50));
   ASSERT_TRUE(log->SyncNow().ok());

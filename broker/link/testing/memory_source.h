@@ -128,8 +128,16 @@ class MemorySource : public SourceNetwork {
   }
   void Answer(const kafka::DescribeConfigsRequest& request,
               kafka::DescribeConfigsResponse& response) const {
-    for (const auto& each : request.resources)
-      response.results.emplace_back().resource_name = each.resource_name;
+    for (const auto& each : request.resources) {
+      auto& result = response.results.emplace_back();
+      result.resource_name = each.resource_name;
+      for (const auto& [key, value] :
+           {std::pair("cleanup.policy", "delete"), std::pair("retention.ms", "-1"),
+            std::pair("retention.bytes", "-1")}) {
+        result.configs.emplace_back().name = key;
+        result.configs.back().value = value;
+      }
+    }
   }
   void Answer(const kafka::ListGroupsRequest&, kafka::ListGroupsResponse&) const {}
 };

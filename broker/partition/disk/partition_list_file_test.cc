@@ -87,7 +87,7 @@ TEST_F(PartitionListFileTest, ANewTopicDoesNotTakeTheNameOfATopicThatIsKept) {
   EXPECT_EQ(added[0].topic, "a~" + id.ToString());
   EXPECT_EQ(added[1].topic, added[0].topic);
   EXPECT_EQ(PartitionListFile(fs_, "data").partitions(), kBoth);
-  EXPECT_EQ(PartitionListFile(fs_, "data").FindTopicIncludingDeleted(added[0].topic), id);
+  EXPECT_EQ(PartitionListFile(fs_, "data").FindTopic(added[0].topic), id);
 }
 
 TEST_F(PartitionListFileTest, ARenamedTopicKeepsItsStoredName) {
