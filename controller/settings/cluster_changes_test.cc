@@ -39,7 +39,7 @@ class ClusterChangesTest : public ::testing::Test, protected CoreHarness {
     return ErrorCodeOf(Alter(changes, name).status());
   }
   const ConfigMap& Configs(TopicId topic) const {
-    return core.committed().FindTopic(topic)->configs;
+    return core.committed().FindTopicById(topic)->configs;
   }
   v1::CreateTopicResult CreateWithDefaults(const std::string& name,
                                            Requester requester = Requester::kUser) {

@@ -158,7 +158,7 @@ class TimedChecksTest(unittest.TestCase):
             raise CommandFailed("timed out")
 
         for healthy in (False, True):
-            cluster = types.SimpleNamespace(health=lambda: {"healthy": healthy}, command=fail)
+            cluster = types.SimpleNamespace(health=lambda: {"healthy": healthy}, must=fail)
             probe = HealthProbe(types.SimpleNamespace(cluster=cluster, journal=self.journal, repeat=lambda *_, **__: ""))
             for self.time in range(0, 60, 10):
                 probe.check()
@@ -187,7 +187,7 @@ class ObservationTest(unittest.TestCase):
                                                  ("partitions_at_minimum", "broker 12 and controller 1", 0, [False, True])):
             report = {"findings": [{"problem": problem, "what": "2 partitions", "cause": cause}]}
             topic = types.SimpleNamespace(name="topic", longest_write=lambda _: waited)
-            cluster = types.SimpleNamespace(health=lambda: report, command=lambda *_, **__: "")
+            cluster = types.SimpleNamespace(health=lambda: report, must=lambda *_, **__: "")
             soak = types.SimpleNamespace(cluster=cluster, topics=lambda: [topic], journal=Journal(io.StringIO()))
             observed = Observer(soak, BROKER).observe()
             self.assertEqual(list(map(bool, observed)), expected, observed)

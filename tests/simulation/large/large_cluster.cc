@@ -141,11 +141,12 @@ bool LargeCluster::IsServing() const {
 
 bool LargeCluster::IsInSync() const {
   if (!IsServing()) return false;
-  return std::ranges::all_of(plane_.ImageOf(plane_.Active()).topics(), [](const auto& topic) {
-    return std::ranges::all_of(topic.second->partitions, [](const Partition& partition) {
-      return partition.isr.size() == partition.replicas.size();
-    });
-  });
+  return std::ranges::all_of(
+      plane_.ImageOf(plane_.Active()).topics_including_deleted(), [](const auto& topic) {
+        return std::ranges::all_of(topic.second->partitions, [](const Partition& partition) {
+          return partition.isr.size() == partition.replicas.size();
+        });
+      });
 }
 
 bool LargeCluster::HasAllRecords() {
