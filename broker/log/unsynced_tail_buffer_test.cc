@@ -1,9 +1,9 @@
+#include "broker/log/changes/unsynced_tail_buffer.h"
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <string>
-
-#include "broker/log/changes/unsynced_tail_buffer.h"
 
 namespace conclave::log {
 namespace {
