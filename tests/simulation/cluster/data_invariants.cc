@@ -291,13 +291,17 @@ std::string DataInvariants::Acknowledged(const PartitionId& id, const std::strin
   if (!IsCommitted(id, offset)) {
     return "acknowledged at " + ToString(offset) + " but not committed on any replica";
   }
-  const std::string name = log::PartitionDirectoryName(topic, id.index);
+  // A broker that finds a log missing at its start creates it under the unique name.
+  const auto holds = [&](DurableLogs& logs) {
+    return logs.Holds(id, log::PartitionDirectoryName(topic, id.index), offset) ||
+           logs.Holds(id,
+                      log::PartitionDirectoryName(log::UniqueTopicName(topic, id.topic), id.index),
+                      offset);
+  };
   size_t synced = 0;
   std::string holders;
   for (auto& [node, disks] : durable_) {
-    if (std::ranges::none_of(disks,
-                             [&](DurableLogs& logs) { return logs.Holds(id, name, offset); }))
-      continue;
+    if (std::ranges::none_of(disks, holds)) continue;
     ++synced;
     holders += " broker-" + std::to_string(node);
   }
