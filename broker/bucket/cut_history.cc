@@ -43,7 +43,7 @@ std::string FindLaggingPartition(const v1::BackupCut& cut, const UploadedTopics&
 
 void CutHistory::Add(const std::string& key, v1::BackupCut cut) {
   for (v1::BackupCut::Topic& topic : *cut.mutable_topics()) topic.clear_groups();
-  // Unlike a move, a copy leaves the memory of the groups behind.
+  // The message is copied, because a moved message would keep the memory of its cleared groups.
   cuts_[key] = cut;
 }
 

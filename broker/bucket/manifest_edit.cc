@@ -107,7 +107,8 @@ void ManifestEdit::Unfold(const v1::TierPage& page) {
 }
 
 void ManifestEdit::RememberDeletion(std::optional<WallTime> now) {
-  // A deletion that is final leaves a gap, so the earlier ones become final, too.
+  // A restore cannot undo this deletion. It must then not undo earlier ones either, or the log
+  // would have a gap.
   if (!now) return root_.clear_deletions();
   // One deletion may need several calls of Expire(). It begins at an object, and not at a page.
   if (!root_.deletions().empty() && now->unix_millis() == root_.deletions().rbegin()->unix_ms())

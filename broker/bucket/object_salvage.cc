@@ -80,8 +80,8 @@ ObjectSalvage::ObjectSalvage(PartitionId partition, std::vector<ObjectName> name
   }
 }
 
-Future<absl::StatusOr<RecordsObject>> ObjectSalvage::Describe(BucketClient& client,
-                                                              Offset offset) const {
+Future<absl::StatusOr<RecordsObject>> ObjectSalvage::Describe(BucketClient& client, Offset offset,
+                                                              Offset disk_start) const {
   const auto next = names_.upper_bound(offset);
   std::string cause = "their object is missing";
   // The network may have damaged the first download.
@@ -96,14 +96,14 @@ Future<absl::StatusOr<RecordsObject>> ObjectSalvage::Describe(BucketClient& clie
   }
   co_return BucketError(
       Failure::kDamaged,
-      absl::StrCat("the records at offset ", offset.value(), " are not on the leader's disk, and ",
-                   cause,
-                   ". A follower may still have them. Make each replica the leader with 'conclave "
-                   "topic reassign' and 'elect-leader --preferred', or put the object back; then "
-                   "run 'conclave bucket verify "
-                   "--repair'. If nothing helps, give up the oldest records with "
-                   "'conclave topic delete-records --before ",
-                   next == names_.end() ? "OFFSET" : ToString(next->first), "'"));
+      absl::StrCat(
+          "the records at offset ", offset.value(), " are not on the leader's disk, and ", cause,
+          ". A follower may still have them. Make each replica the leader with 'conclave "
+          "topic reassign' and 'elect-leader --preferred', or put the object back; then "
+          "run 'conclave bucket verify "
+          "--repair'. If nothing helps, give up the oldest records with "
+          "'conclave topic delete-records --before ",
+          ToString(next == names_.end() ? disk_start : std::min(next->first, disk_start)), "'"));
 }
 
 }  // namespace conclave::bucket

@@ -22,8 +22,10 @@ class ObjectSalvage {
   ObjectSalvage(PartitionId partition, std::vector<ObjectName> names, int64_t generation);
 
   // Downloads and checks the object that contains `offset`. If that object is lost or damaged, the
-  // error tells an operator how to go on without it. `client` must outlive the future.
-  Future<absl::StatusOr<RecordsObject>> Describe(BucketClient& client, Offset offset) const;
+  // error tells an operator how to go on without it. The leader's disk has the records from
+  // `disk_start` on. `client` must outlive the future.
+  Future<absl::StatusOr<RecordsObject>> Describe(BucketClient& client, Offset offset,
+                                                 Offset disk_start) const;
 
  private:
   const PartitionId partition_;

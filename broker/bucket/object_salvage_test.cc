@@ -2,26 +2,26 @@
 
 #include <gtest/gtest.h>
 
-#include <optional>
 #include <string>
 
 #include "absl/status/status.h"
 #include "broker/bucket/testing/tier_world.h"
 #include "broker/bucket/tier_writer.h"
 #include "common/base/error/status_macros.h"
-#include "common/data/metadata/restored_end.h"
+#include "common/data/feature/release.h"
 
 namespace conclave::bucket {
 namespace {
 
-absl::Status RebuildWithoutManifest(TierWorld& world, std::optional<RestoredEnd> restored = {}) {
+absl::Status RebuildWithoutManifest(TierWorld& world) {
   for (const ObjectKind kind : {ObjectKind::kRoot, ObjectKind::kPage}) {
     for (const std::string& key : world.Keys(kind)) world.store.objects().erase(key);
   }
   ++world.authority.leader_epoch;
   TierWriter writer = world.NewPreparedWriter();
+  writer.SetFeatureLevel(kCutLevel);
   writer.BeginRebuild(Offset(world.pointer.log_start()));
-  RETURN_IF_ERROR(world.Wait(writer.Salvage(Offset(world.pointer.end()), restored)).status());
+  RETURN_IF_ERROR(world.Wait(writer.Salvage(Offset(world.pointer.end()))).status());
   return world.Wait(writer.FinishReplacement());
 }
 
@@ -47,9 +47,13 @@ TEST(ObjectSalvageTest, ALostObjectIsNeverSkipped) {
 TEST(ObjectSalvageTest, TakesNoObjectOfTheLostClusterAfterTheRestoredEnd) {
   TierWorld world;
   world.Fill(5);
-  const LeaderEpoch later = world.authority.leader_epoch + 1;
-  EXPECT_FALSE(RebuildWithoutManifest(world, RestoredEnd{later, Offset(1)}).ok());
-  EXPECT_TRUE(RebuildWithoutManifest(world, RestoredEnd{later, Offset(world.pointer.end())}).ok());
+  v1::TierHandover& handover = *world.pointer.add_handovers();
+  handover.set_owner(world.authority.owner + 1);
+  handover.set_offset(1);
+  EXPECT_FALSE(RebuildWithoutManifest(world).ok());
+  handover.set_offset(world.pointer.end());
+  EXPECT_TRUE(RebuildWithoutManifest(world).ok());
+  EXPECT_EQ(world.pointer.handovers_size(), 1);
 }
 
 }  // namespace

@@ -78,6 +78,7 @@ Future<absl::Status> TierWriter::AdoptNewestRoot() {
   if (!found) co_return co_await Publish(v1::TierRoot(), pointer_.generation() + 1);
   if (newest->authority == options_.authority) objects_ = std::max(objects_, newest->serial >> 32);
   v1::TierRoot root = found->root;
+  AddHandover(root.end(), root);
   if (pointer_.undoes_deletions()) {
     const Retention up_to_cut = {.log_start = Offset(pointer_.log_start())};
     CO_ASSIGN_OR_RETURN(root, co_await Shorten(WithoutDeletions(root), up_to_cut));
@@ -136,21 +137,23 @@ void TierWriter::BeginRebuild(Offset start) {
   replacement_->set_end(start.value());
 }
 
-Future<absl::StatusOr<Offset>> TierWriter::Salvage(Offset end,
-                                                   std::optional<RestoredEnd> restored) {
+Future<absl::StatusOr<Offset>> TierWriter::Salvage(Offset end) {
   CO_ASSIGN_OR_RETURN(v1::TierRoot root, TakeReplacement());
   CO_ASSIGN_OR_RETURN(auto names, co_await ListNames(environment_.client, options_.partition,
                                                      ObjectKind::kRecords));
   // The lost cluster may have uploaded other records for the offsets after the restore.
   std::erase_if(names, [&](const ObjectName& name) {
-    return restored && name.authority.leader_epoch < restored->restore_epoch &&
-           name.first_offset >= restored->offset;
+    return std::ranges::any_of(pointer_.handovers(), [&](const v1::TierHandover& handover) {
+      return name.authority.owner < handover.owner() &&
+             name.first_offset.value() >= handover.offset();
+    });
   });
   const ObjectSalvage objects(options_.partition, std::move(names), pointer_.generation());
   ManifestEdit edit(std::move(root), options_.page_extents);
   while (edit.root().end() < end.value()) {
-    CO_ASSIGN_OR_RETURN(const RecordsObject object,
-                        co_await objects.Describe(environment_.client, Offset(edit.root().end())));
+    CO_ASSIGN_OR_RETURN(
+        const RecordsObject object,
+        co_await objects.Describe(environment_.client, Offset(edit.root().end()), end));
     CO_RETURN_IF_ERROR(edit.Append(object));
     CO_RETURN_IF_ERROR(co_await StoreFullPages(edit));
   }
@@ -238,17 +241,23 @@ Future<absl::Status> TierWriter::StoreFullPages(ManifestEdit& edit) {
   co_return absl::OkStatus();
 }
 
-Future<absl::Status> TierWriter::Publish(const v1::TierRoot& root, int64_t generation) {
+Future<absl::Status> TierWriter::Publish(v1::TierRoot root, int64_t generation) {
   // After this commit, a sweep may delete the objects of a replacement.
   replacement_.reset();
   CHECK(!unconfirmed_) << "the result of the previous commit is not known yet";
+  const bucket::OwnerNumber owner(options_.authority.owner);
+  if (root.handovers().empty()) *root.mutable_handovers() = pointer_.handovers();
+  if (pointer_.generation() == 0) {
+    AddHandover(/*offset=*/0, root);
+    // A new owner writes no root for an empty partition, so its next restore would use this one.
+    CO_RETURN_IF_ERROR(co_await bucket::CheckNotReplaced(environment_.client, owner));
+  }
   const ObjectName name = NewName(ObjectKind::kRoot, 0, generation);
   // A root that no reader accepts would make all records of the tier unreadable.
   CO_RETURN_IF_ERROR(CheckRoot(root, KeyOf(options_.partition, name.ToString())));
   CO_ASSIGN_OR_RETURN(const v1::TierRange range, co_await Store(name, Buffer(), root));
   // A cluster that claims the bucket after this check finds this root. So it gets all records that
   // the old cluster regards as uploaded.
-  const bucket::OwnerNumber owner(options_.authority.owner);
   CO_RETURN_IF_ERROR(co_await bucket::CheckNotReplaced(environment_.client, owner));
   unconfirmed_ = {options_.authority, pointer_.generation(), PointerTo(root, name, range.size())};
   co_return co_await Confirm();
@@ -260,6 +269,17 @@ Future<absl::Status> TierWriter::Confirm() {
   pointer_ = std::exchange(unconfirmed_, std::nullopt)->pointer;
   knows_bucket_ = true;
   co_return absl::OkStatus();
+}
+
+void TierWriter::AddHandover(int64_t offset, v1::TierRoot& root) const {
+  constexpr int kMaxHandovers = 32;
+  auto& all = *root.mutable_handovers();
+  const int32_t previous = all.empty() ? 1 : all.rbegin()->owner();
+  if (options_.feature_level < kCutLevel || previous >= options_.authority.owner) return;
+  if (all.size() >= kMaxHandovers) all.erase(all.begin());
+  v1::TierHandover& handover = *all.Add();
+  handover.set_owner(options_.authority.owner);
+  handover.set_offset(offset);
 }
 
 }  // namespace conclave::bucket

@@ -23,7 +23,6 @@
 #include "common/data/bucket/tier_commit.h"
 #include "common/data/feature/release.h"
 #include "common/data/metadata/partition.h"
-#include "common/data/metadata/restored_end.h"
 #include "common/network/bucket/bucket_client.h"
 #include "conclave/v1/replication.pb.h"
 #include "conclave/v1/tier_records.pb.h"
@@ -114,8 +113,7 @@ class TierWriter {
   void BeginRebuild(Offset start);
   // Adds the existing objects up to `end` to the replacement, and downloads them for that. Returns
   // the new end of the replacement.
-  Future<absl::StatusOr<Offset>> Salvage(Offset end,
-                                         std::optional<RestoredEnd> restored = std::nullopt);
+  Future<absl::StatusOr<Offset>> Salvage(Offset end);
   Future<absl::Status> AddToReplacement(Upload upload);
   Future<absl::Status> FinishReplacement();
 
@@ -134,7 +132,10 @@ class TierWriter {
   Future<absl::StatusOr<v1::TierRoot>> Shorten(v1::TierRoot root, Retention retention);
   absl::StatusOr<v1::TierRoot> TakeReplacement();
   Future<absl::Status> StoreFullPages(ManifestEdit& edit);
-  Future<absl::Status> Publish(const v1::TierRoot& root, int64_t generation);
+  Future<absl::Status> Publish(v1::TierRoot root, int64_t generation);
+  // Notes in `root` that this owner continues the partition at `offset`, unless it has done so
+  // before.
+  void AddHandover(int64_t offset, v1::TierRoot& root) const;
   Future<absl::Status> Confirm();
 
   Options options_;

@@ -40,9 +40,16 @@ std::map<PartitionId, StoredOffset> LostFirstOffsets(const TopicView& topics,
 
 }  // namespace
 
-bool StaleOffsetCorrector::Lower(const std::string& group, const PartitionId& id,
-                                 StoredOffset& stored) {
+bool StaleOffsetCorrector::FitIntoLog(const std::string& group, const PartitionId& id,
+                                      StoredOffset& stored) {
   const Offset before = stored.offset;
+  // A consumer below the log start may jump to the end, and so skip all restored records.
+  if (const auto restore = runtime_.topics().FindRestoredEnd(id, group);
+      restore && restore->restore_epoch > stored.truncation_epoch && stored.offset >= Offset(0) &&
+      stored.offset < restore->log_start) {
+    stored.offset = restore->log_start;
+    stored.leader_epoch = LeaderEpoch(-1);
+  }
   for (const Truncation& cut :
        TruncationsAfter(runtime_.topics(), group, id, stored.truncation_epoch)) {
     if (stored.offset <= cut.end) continue;
@@ -62,7 +69,7 @@ void StaleOffsetCorrector::LowerBeforeLoad(GroupImage& groups) {
   for (const auto& [name, group] : groups.groups()) {
     auto changed = LostFirstOffsets(runtime_.topics(), name, group);
     for (auto [id, stored] : group.offsets) {
-      if (Lower(name, id, stored)) changed.emplace(id, stored);
+      if (FitIntoLog(name, id, stored)) changed.emplace(id, stored);
     }
     for (const auto& [id, stored] : changed) {
       records.push_back(RecordOfOffset(name, id, stored));
@@ -81,7 +88,7 @@ void StaleOffsetCorrector::Correct(const std::string& name, bool after_load, Now
   std::set<TopicId> undeleted;
   for (auto [id, stored] : group->offsets) {
     const bool is_lowered =
-        Lower(name, id, stored) ||
+        FitIntoLog(name, id, stored) ||
         (after_load && stored.truncation_epoch < EpochOfLastTruncation(topics, id) &&
          lowered_before_load_.contains({name, id}));
     if (is_lowered) reason = "a restore or a link's rewind has lowered its offsets";

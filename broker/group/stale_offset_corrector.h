@@ -38,9 +38,9 @@ class StaleOffsetCorrector {
   void Correct(const std::string& group, bool after_load, Now now);
 
  private:
-  // Lowers a committed offset that lies beyond a truncation of the log. Returns true if it has
+  // Moves a committed offset into a restored or truncated log. Returns true if it has
   // changed `stored`.
-  bool Lower(const std::string& group, const PartitionId& id, StoredOffset& stored);
+  bool FitIntoLog(const std::string& group, const PartitionId& id, StoredOffset& stored);
 
   GroupRuntime& runtime_;
   const MemberLookup& members_;

@@ -75,5 +75,13 @@ TEST_F(StaleOffsetCorrectorTest, AGroupGetsAnOffsetWhereItsFirstCommitIsLost) {
   EXPECT_EQ(Read(2), 7);
 }
 
+TEST_F(StaleOffsetCorrectorTest, AnOffsetBelowTheRestoredRecordsMovesToTheFirstOne) {
+  harness_.restored_end =
+      RestoredEnd{.restore_epoch = LeaderEpoch(1), .offset = Offset(500), .log_start = Offset(60)};
+  harness_.FailOver();
+  EXPECT_EQ(Read(0), 100);
+  EXPECT_EQ(Read(1), 60);
+}
+
 }  // namespace
 }  // namespace conclave::group

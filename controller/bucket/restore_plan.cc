@@ -12,6 +12,7 @@
 #include "common/data/bucket/metadata_backup.h"
 #include "common/data/config/topic_defaults.h"
 #include "common/data/feature/level_gate.h"
+#include "common/data/feature/release.h"
 #include "common/data/metadata/acl.h"
 #include "common/data/metadata/acl_set.h"
 #include "common/data/metadata/history_mark.h"
@@ -59,10 +60,13 @@ v1::NewTopic NewTopicFor(const MetadataImage& image, const v1::TopicBackup& back
   v1::NewTopic topic;
   topic.set_name(backup.topic().name());
   topic.set_topic_id(backup.topic().topic_id());
-  topic.set_partitions(std::min(backup.partitions(), kMaxPartitionsPerRequest));
+  topic.set_partitions(std::min(backup.partitions(), kPartitionsPerBatch));
   topic.set_replication_factor(RestoredReplicationFactor(image, backup));
-  for (const v1::ConfigRecord& config : backup.configs())
-    (*topic.mutable_configs())[config.key()] = config.value();
+  for (const v1::ConfigRecord& config : backup.configs()) {
+    // These lists name the brokers of the old cluster, and may be too long for one batch.
+    if (!config.key().ends_with(".throttled.replicas"))
+      (*topic.mutable_configs())[config.key()] = config.value();
+  }
   return topic;
 }
 
@@ -150,8 +154,11 @@ absl::Status RestorePlan::AddRestoredEnds(const v1::ReportBucketRequest& request
     v1::RestoredEndsRecord& restored = *record.mutable_restored_ends();
     restored.set_topic_id(topic.topic().topic_id());
     restored.set_restore_epoch(leader_epoch);
-    for (int32_t i = 0; i < topic.partitions(); ++i)
-      restored.add_ends(image_.bucket().PointerOf({id, PartitionIndex(i)}).end());
+    for (int32_t i = 0; i < topic.partitions(); ++i) {
+      const v1::TierPointer& pointer = image_.bucket().PointerOf({id, PartitionIndex(i)});
+      restored.add_ends(pointer.end());
+      if (image_.feature_level() >= kCutLevel) restored.add_starts(pointer.log_start());
+    }
     const auto& cut =
         *cuts.try_emplace(restored.topic_id(), &v1::BackupCut::Topic::default_instance())
              .first->second;
@@ -160,6 +167,7 @@ absl::Status RestorePlan::AddRestoredEnds(const v1::ReportBucketRequest& request
       if (bytes >= kMaxBytesOfGroups) {
         builder.Add(record);
         restored.clear_ends();
+        restored.clear_starts();
         restored.clear_cut_starts();
         restored.clear_groups();
         bytes = 0;

@@ -116,4 +116,34 @@ Change<v1::UpdateLinkResponse> ReplaceCopiedAcls(const MetadataImage& image,
   return {CopiedAclBatches(link.id(), added, removed, now), std::move(response)};
 }
 
+void AdoptCopiedDenials(const MetadataImage& image, const v1::CreateAclsRequest& request, Now now,
+                        Batches& batches) {
+  for (const v1::LinkRecord* link : image.links().All()) {
+    for (const v1::Acl& acl : request.acls()) {
+      if (!acl.deny() || !CheckAcl(acl).ok() || !image.links().AclsOf(link->id()).Contains(acl))
+        continue;
+      // The removal ends the link's ownership. One batch has both records, so the denial never
+      // lapses.
+      batches.emplace_back().set_appended_unix_ms(now.wall.unix_millis());
+      for (const bool removes : {true, false}) {
+        v1::AclRecord& record = *batches.back().add_records()->mutable_acl();
+        *record.mutable_acl() = acl;
+        record.set_removed(removes);
+      }
+    }
+  }
+}
+
+void NameCopyingLinks(const MetadataImage& image, v1::DeleteAclsResponse& response) {
+  for (const v1::LinkRecord* link : image.links().All()) {
+    if (link->is_finished() || link->settings().acls() == v1::LINK_ACLS_NONE) continue;
+    const auto has_copy = [&](const v1::DeleteAclsResponse::Result& result) {
+      return std::ranges::any_of(result.deleted(), [&](const v1::Acl& acl) {
+        return image.links().AclsOf(link->id()).Contains(acl);
+      });
+    };
+    if (std::ranges::any_of(response.results(), has_copy)) response.add_copying_links(link->name());
+  }
+}
+
 }  // namespace conclave::controller

@@ -4,6 +4,7 @@
 #include "common/data/metadata/image.h"
 #include "conclave/v1/link_records.pb.h"
 #include "conclave/v1/link_updates.pb.h"
+#include "conclave/v1/security.pb.h"
 #include "controller/core/base/change.h"
 
 namespace conclave::controller {
@@ -13,6 +14,14 @@ namespace conclave::controller {
 Change<v1::UpdateLinkResponse> ReplaceCopiedAcls(const MetadataImage& image,
                                                  const v1::LinkRecord& link,
                                                  const v1::UpdateLinkRequest& request, Now now);
+
+// Adds records that take the DENY ACLs of an operator's request away from the links that have
+// copied them. They then stay when the source removes its own.
+void AdoptCopiedDenials(const MetadataImage& image, const v1::CreateAclsRequest& request, Now now,
+                        Batches& batches);
+
+// Sets the field `copying_links`.
+void NameCopyingLinks(const MetadataImage& image, v1::DeleteAclsResponse& response);
 
 }  // namespace conclave::controller
 

@@ -21,6 +21,7 @@
 #include "controller/core/controller_core.h"
 #include "controller/core/health/describe.h"
 #include "controller/core/health/health.h"
+#include "controller/link/copied_acls.h"
 #include "controller/link/link_changes.h"
 #include "controller/link/link_status.h"
 #include "controller/link/linked_topics.h"
@@ -116,11 +117,15 @@ void AddSecurityMethods(MethodRegistrar& methods, ControllerCore& core) {
   methods.AddChange(security_methods::kAlterUsers, [next](const auto& request, Now now) {
     return AlterUsers(*next().users, *next().acls, request, security::CredentialOf, now);
   });
-  methods.AddChange(security_methods::kCreateAcls, [next](const auto& request, Now now) {
-    return CreateAcls(*next().acls, request, now);
+  methods.AddChange(security_methods::kCreateAcls, [next, &core](const auto& request, Now now) {
+    auto change = CreateAcls(*next().acls, request, now);
+    if (change.ok()) AdoptCopiedDenials(core.speculative(), request, now, change->batches);
+    return change;
   });
-  methods.AddChange(security_methods::kDeleteAcls, [next](const auto& request, Now now) {
-    return DeleteAcls(*next().acls, request, now);
+  methods.AddChange(security_methods::kDeleteAcls, [next, &core](const auto& request, Now now) {
+    auto change = DeleteAcls(*next().acls, request, now);
+    if (change.ok()) NameCopyingLinks(core.speculative(), change->response);
+    return change;
   });
   methods.AddChange(security_methods::kAlterQuotas, [next](const auto& request, Now now) {
     return AlterQuotas(*next().quotas, request, now);

@@ -3,8 +3,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "absl/status/status.h"
 #include "common/base/error/error.h"
 #include "common/data/config/group_config.h"
+#include "common/data/config/setting.h"
 #include "controller/core/core_harness.h"
 
 namespace conclave::controller {
@@ -63,6 +65,21 @@ TEST(GroupChangesTest, ChecksTheSettingsOfShareGroups) {
   EXPECT_EQ(
       ResolveShareGroupConfig({{"share.auto.offset.reset", "by_duration:P1DT2H3M4.5S"}}).start->age,
       Duration::Milliseconds(93'784'500));
+}
+
+TEST(GroupChangesTest, TheSettingsOfAllGroupsMustFitIntoTheBackup) {
+  CoreHarness harness(kShareLevel);
+  v1::AlterConfigsRequest request;
+  for (const SettingDefinition& each : GroupSettings().definitions())
+    (*request.mutable_set())[each.key] = *each.default_value;
+  absl::Status status;
+  for (int i = 0; status.ok(); ++i) {
+    request.set_name(std::string(240, 'g') + std::to_string(i));
+    const auto change = AlterGroupConfigs(harness.core.speculative(), request, harness.now,
+                                          /*check_write=*/nullptr, /*is_operator=*/false);
+    if ((status = change.status()).ok()) harness.Append(change->batches);
+  }
+  EXPECT_THAT(Describe(status), testing::HasSubstr("4 MiB"));
 }
 
 }  // namespace

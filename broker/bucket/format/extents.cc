@@ -54,6 +54,7 @@ v1::TierExtent Summarize(const Extents& extents) {
 
 v1::TierPointer PointerTo(const v1::TierRoot& root, const ObjectName& name, uint64_t object_bytes) {
   v1::TierPointer pointer;
+  *pointer.mutable_handovers() = root.handovers();
   pointer.set_owner(name.authority.owner);
   pointer.set_generation(name.generation);
   pointer.mutable_root()->set_object(name.ToString());

@@ -14,7 +14,6 @@
 #include "broker/share/progress.h"
 
 namespace conclave::group {
-namespace {
 
 void CutProgressAt(Offset end, LeaderEpoch epoch, share::Progress& progress) {
   progress.claim = share::ClaimId();
@@ -26,8 +25,6 @@ void CutProgressAt(Offset end, LeaderEpoch epoch, share::Progress& progress) {
   }
   std::erase_if(progress.pages, [](const auto& page) { return page.second.empty(); });
 }
-
-}  // namespace
 
 void CutTruncatedProgress(GroupRuntime& runtime, const std::string& group, const PartitionId& id,
                           Now now) {

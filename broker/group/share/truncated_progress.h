@@ -6,10 +6,14 @@
 
 #include "broker/group/group_runtime.h"
 #include "broker/group/types.h"
+#include "broker/share/progress.h"
 #include "common/base/types/ids.h"
 #include "common/data/metadata/partition.h"
 
 namespace conclave::group {
+
+// Forgets the records from `end` on, and ends the claim of the leader.
+void CutProgressAt(Offset end, LeaderEpoch epoch, share::Progress& progress);
 
 // Truncates a share group's progress to the new log end, once after each restore and each
 // truncation by a cluster link. New records reuse the removed offsets, and the group would

@@ -10,8 +10,8 @@
 
 namespace conclave::link {
 
-// Knows the last time at which a growing offset of the source was no greater than the end that the
-// mirror has now. Not thread-safe.
+// Measures how far a mirror is behind in time: it finds the last time at which the source had no
+// more records than the mirror has now. Not thread-safe.
 class CatchUpClock {
  public:
   void Observe(Offset at_source, Offset copied, MonotonicTime now) {

@@ -11,8 +11,8 @@ namespace conclave::link {
 // consistent cut may still need records that the source has deleted. Not thread-safe.
 class LogStartHold {
  public:
-  // Without a new cut, the mirror follows after one to two times this limit, or its disk would
-  // fill.
+  // Without a new cut, the mirror deletes the records after one to two times this duration, so that
+  // its disk does not fill.
   static constexpr Duration kLimit = Duration::Seconds(3600);
 
   // Reports that no group needs the records before `offset`.

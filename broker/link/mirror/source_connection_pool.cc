@@ -55,7 +55,7 @@ Future<absl::StatusOr<bool>> SourceConnectionPool::HaveGroupsPassed(SourcePartit
   const auto all = [](const std::string&) { return true; };
   const GroupQuery query{all, all};
   const auto groups = co_await ReadGroups(*cluster_, query);
-  // If the link can never find out, the operator must decide.
+  // After a permanent error, the link assumes that a group needs the records.
   if (ErrorCodeOf(groups.status()) == v1::INVALID_CONFIG) co_return false;
   CO_RETURN_IF_ERROR(groups.status());
   for (const auto& [name, group] : *groups) {

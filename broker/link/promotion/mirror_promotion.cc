@@ -147,6 +147,24 @@ Future<bool> MirrorPromotion::WarnOfUncopiedSettings() {
   co_return true;
 }
 
+Future<bool> MirrorPromotion::WarnOfUnselectedGroups() {
+  const NameFilter filter(link_.settings());
+  const GroupQuery query{[&](const std::string& group) { return !filter.SelectsGroup(group); },
+                         [this](const std::string& topic) { return topics_.contains(topic); }};
+  const auto groups = co_await ReadGroups(**source_, query);
+  if (!groups.ok())
+    found_.warnings.push_back(absl::StrCat("it is unknown which other groups read these topics: ",
+                                           groups.status().message()));
+  for (const auto& [name, group] : groups.value_or(SourceGroups())) {
+    if (!group.offsets.empty())
+      found_.warnings.push_back(absl::StrCat(
+          "group ", SourceText(name),
+          " reads these topics, but --groups does not select it. It may skip or repeat records "
+          "here; set its offsets with 'conclave offsets set' before you start it"));
+  }
+  co_return true;
+}
+
 Future<bool> MirrorPromotion::WarnOfLocalGroups() {
   std::set<TopicId> ids;
   for (const auto& [name, topic] : topics_) ids.insert(topic.id);
@@ -162,9 +180,9 @@ Future<bool> MirrorPromotion::WarnOfLocalGroups() {
     if (!partitions.empty())
       found_.warnings.push_back(
           absl::StrCat("group ", name,
-                       " has some offsets only in this cluster. If the take-over has set its "
-                       "results aside, it skips "
-                       "that work; rewind it with 'conclave offsets set' before you start it"));
+                       " has some offsets only in this cluster, and continues there. If the source "
+                       "has deleted them, or a take-over has set the group's results aside, rewind "
+                       "it with 'conclave offsets set' before you start it"));
   }
   co_return true;
 }
@@ -241,7 +259,8 @@ Future<bool> MirrorPromotion::FindObstacles(const v1::PromoteLinkRequest& reques
   CheckGroups(request);
   co_await CheckTopics({}, found_);
   if (!found_.obstacles.empty()) co_return co_await NameOpenTransactions();
-  if (!link_.topics_to_take_over().empty()) co_await WarnOfLocalGroups();
+  co_await WarnOfLocalGroups();
+  if (!link_.settings().groups().empty()) co_await WarnOfUnselectedGroups();
   co_await WarnOfUncopiedSettings();
   const absl::Status read = co_await FindCopiedCommits();
   if (!read.ok()) {

@@ -77,6 +77,7 @@ class MirrorPromotion {
   Future<absl::Status> CheckOffsetsInOtherTopics(const v1::MoveLinkGroupsRequest& request,
                                                  const TopicOmissions& omissions);
   Future<bool> WarnOfLocalGroups();
+  Future<bool> WarnOfUnselectedGroups();
   Future<bool> WarnOfUncopiedSettings();
   void WarnOfDeniedWrites();
   Future<absl::Status> Commit(const v1::PromoteLinkRequest& request);

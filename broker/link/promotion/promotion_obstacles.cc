@@ -138,6 +138,12 @@ void PromotionObstacles::CheckGroup(const std::string& name, const MirroredGroup
               ? ", because the group has members in this cluster; stop them for a moment"
               : "; see 'conclave link status'"));
     }
+    if (bounds.ok() && position.here < std::min(wanted, bounds->start.value()) &&
+        !group.has_members_here && !group.is_share_group) {
+      return obstacles.push_back(absl::StrCat(
+          named, "it has committed an offset here that is below the start of ", where,
+          ", so it may skip to the end. Set the offset ", wanted, " with 'conclave offsets set'"));
+    }
     // Kafka's share consumers skip to the end if they start here before the first copied offset.
     const bool may_have_skipped = !group.has_members_here || group.is_share_group;
     if (position.here > wanted && may_have_skipped && !std::exchange(has_named_skip, true))

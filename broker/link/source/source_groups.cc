@@ -51,8 +51,10 @@ Future<absl::Status> ReadOffsets(SourceClient& source, std::string coordinator, 
         continue;
       std::string metadata = ToValidUtf8(partition.metadata.value_or(""));
       CO_RETURN_IF_ERROR(CountOffsetBytes(topic.name.size() + metadata.size(), bytes));
-      group.offsets[{topic.name, partition.partition_index}] = {partition.committed_offset,
-                                                                std::move(metadata)};
+      group.offsets[{topic.name, partition.partition_index}] = {
+          .offset = partition.committed_offset,
+          .metadata = std::move(metadata),
+          .leader_epoch = partition.committed_leader_epoch};
     }
   }
   co_return absl::OkStatus();

@@ -31,6 +31,8 @@ struct SourceGroup {
     // True if a share group has no start offset, as in Kafka before its first acknowledgement.
     // `offset` is then 0, so that the group skips nothing.
     bool is_unknown = false;
+    // The leader epoch that a consumer has committed with the offset; -1 if there is none.
+    int32_t leader_epoch = -1;
   };
 
   bool has_members = false;

@@ -146,7 +146,7 @@ bool AclPlan::AllowNothingNew(const AclResource& resource, const AclSet& present
 void AclPlan::ReportSurplus(const std::vector<v1::Acl>& own, const std::vector<v1::Acl>& source) {
   const AclSet at_source = ValidAcls(source);
   for (const v1::Acl& acl : own) {
-    if (acl.deny() || at_source.Contains(acl)) continue;
+    if (at_source.Contains(acl)) continue;
     const bool is_for_all = !acl.prefixed() && acl.name() == "*";
     const auto first = wanted.lower_bound({acl.resource_type(), is_for_all ? "" : acl.name()});
     if (first == wanted.end() || first->first.first != acl.resource_type() ||
@@ -176,6 +176,26 @@ void AclPlan::KeepNeededDenials(const std::vector<v1::Acl>& copied, const std::v
         absl::StrCat("the source has removed the ACL '", SourceText(ToText(denial)),
                      "'. It stays, because '", SourceText(ToText(*restricted)),
                      "' exists only here. Remove one of them with 'conclave acl remove'"));
+  }
+}
+
+void AclPlan::KeepDenialsOf(const std::set<std::string>& topics,
+                            const std::vector<v1::Acl>& copied) {
+  for (const v1::Acl& acl : copied) {
+    if (acl.deny() && acl.resource_type() == v1::RESOURCE_TYPE_TOPIC && topics.contains(acl.name()))
+      wanted[{v1::RESOURCE_TYPE_TOPIC, acl.name()}].Add(acl);
+  }
+}
+
+void AclPlan::ReportRevoked(const std::set<std::string>& groups,
+                            const std::vector<v1::Acl>& copied) {
+  for (const v1::Acl& acl : copied) {
+    if (acl.deny() || acl.resource_type() != v1::RESOURCE_TYPE_GROUP ||
+        !groups.contains(acl.name()) || wanted[{v1::RESOURCE_TYPE_GROUP, acl.name()}].Contains(acl))
+      continue;
+    omissions.insert(absl::StrCat(
+        "the source has revoked the ACL '", SourceText(ToText(acl)),
+        "'. It stays, because the group has other offsets here. Run 'conclave acl remove'"));
   }
 }
 

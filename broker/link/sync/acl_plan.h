@@ -32,7 +32,7 @@ struct AclPlan {
   // Removes a resource's ALLOW ACLs from the plan if they are not yet in `present`. Returns true if
   // it removed any. DENY ACLs and deletions of ACLs stay in the plan.
   bool AllowNothingNew(const AclResource& resource, const AclSet& present);
-  // Adds a text to `omissions` for each ALLOW ACL of this cluster (`own`) that applies to a planned
+  // Adds a text to `omissions` for each ACL of this cluster (`own`) that applies to a planned
   // resource and does not exist at the source.
   void ReportSurplus(const std::vector<v1::Acl>& own, const std::vector<v1::Acl>& source);
 
@@ -41,6 +41,11 @@ struct AclPlan {
   // allowed.
   void KeepNeededDenials(const std::vector<v1::Acl>& copied, const std::vector<v1::Acl>& own,
                          const std::vector<v1::Acl>& source);
+
+  // Keeps the DENY ACLs in `copied` for these topics.
+  void KeepDenialsOf(const std::set<std::string>& topics, const std::vector<v1::Acl>& copied);
+  // Names each ALLOW ACL in `copied` that the source has revoked for one of these groups.
+  void ReportRevoked(const std::set<std::string>& groups, const std::vector<v1::Acl>& copied);
 
   // The ACLs to copy, by resource. Each resource has an entry, unless its name is "*".
   std::map<AclResource, AclSet> wanted;

@@ -100,5 +100,22 @@ TEST(AclPlanTest, ADenialStaysWhileItRestrictsAnAclThatTheSourceHasRevoked) {
   EXPECT_FALSE(stays(ReadAcl("User:admin", "*", false, false), {}));
 }
 
+TEST(AclPlanTest, KeepsTheDenialOfADeletedTopicAndNamesARevokedPermission) {
+  std::vector<v1::Acl> copied(2);
+  for (v1::Acl& acl : copied) {
+    acl.set_name("x");
+    acl.set_principal("User:m");
+    acl.set_host("*");
+    acl.set_operation(v1::ACL_OPERATION_READ);
+    acl.set_deny(&acl == &copied[0]);
+    acl.set_resource_type(acl.deny() ? v1::RESOURCE_TYPE_TOPIC : v1::RESOURCE_TYPE_GROUP);
+  }
+  AclPlan plan;
+  plan.KeepDenialsOf({"x"}, copied);
+  plan.ReportRevoked({"x"}, copied);
+  EXPECT_TRUE(plan.wanted.at({v1::RESOURCE_TYPE_TOPIC, "x"}).Contains(copied[0]));
+  EXPECT_EQ(plan.omissions.size(), 1U);
+}
+
 }  // namespace
 }  // namespace conclave::link

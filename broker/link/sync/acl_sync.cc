@@ -36,8 +36,8 @@ void SpareProtectedGroups(const AclScope& scope, const AclSet& present, AclPlan&
   for (const std::string& group : scope.groups_with_own_acls) {
     if (plan.AllowNothingNew({v1::RESOURCE_TYPE_GROUP, group}, present))
       report(group,
-             "it has ACLs of its own here. To allow it, select the group with 'conclave link alter "
-             "--groups'");
+             "it has ACLs of its own here. To allow it, run 'conclave link alter --groups' with "
+             "this group and all others that the link should copy");
   }
 }
 
@@ -105,6 +105,13 @@ Future<absl::StatusOr<std::vector<std::string>>> SyncAcls(const LinkClusters& en
                          OwnAcls(ends.local.image(), ends.link.id()), *acls);
   for (const std::string& topic : scope.deleted_topics)
     plan.AllowNothingNew({v1::RESOURCE_TYPE_TOPIC, topic}, *ends.local.image().security().acls);
+  const std::vector<v1::Acl> copied = CopiedAcls(ends.local.image(), ends.link.id());
+  // The source removes the denials of a deleted topic, but the mirror still has its records.
+  std::set<std::string> kept = scope.deleted_topics;
+  std::erase_if(kept,
+                [&](const auto& name) { return ends.local.image().FindTopic(name) == nullptr; });
+  plan.KeepDenialsOf(kept, copied);
+  plan.ReportRevoked(scope.groups_with_other_offsets, copied);
   SpareProtectedGroups(scope, *ends.local.image().security().acls, plan);
   omissions.insert(omissions.end(), plan.omissions.begin(), plan.omissions.end());
   for (const v1::Acl& acl : plan.wildcards.ToList()) {

@@ -26,12 +26,17 @@ void UpdateCut(SourceCut& cut, const SourceCut& newer) {
     std::erase_if(*ends, [&](const auto& entry) { return is_gone(entry.first); });
   for (auto& [name, group] : cut.groups)
     std::erase_if(group.offsets, [&](const auto& entry) { return is_gone(entry.first.first); });
+  // A source that returns from a snapshot goes back without a higher epoch. An answer of a replaced
+  // leader looks the same, but only for a short time.
+  const bool is_old = newer.read_at.unix_millis() - cut.read_at.unix_millis() > 30'000;
   for (auto& [name, partitions] : cut.after) {
     const std::vector<SourceEnd>& later = newer.after.at(name);
     for (size_t i = 0; i < std::min(partitions.size(), later.size()); ++i) {
       if (!later[i].bounds.ok()) continue;
-      if (!partitions[i].bounds.ok() || (later[i].bounds->end < partitions[i].bounds->end &&
-                                         later[i].leader->epoch > partitions[i].leader->epoch))
+      if (!partitions[i].bounds.ok() ||
+          (later[i].bounds->end < partitions[i].bounds->end &&
+           (is_old || later[i].leader->epoch > partitions[i].leader->epoch)) ||
+          (is_old && later[i].leader->epoch < partitions[i].leader->epoch))
         partitions[i] = later[i];
     }
   }
@@ -52,7 +57,7 @@ std::string FindLaggingMirror(const SourceCut& cut, const LinkedTopics& topics,
 }  // namespace
 
 void CutQueue::Add(SourceCut cut) {
-  // An end that was read after the new offsets must not count as a start from before them.
+  // `before` must be older than the new offsets, so this copies it before UpdateCut() changes it.
   SourceEnds before = newest() == nullptr ? SourceEnds() : newest()->after;
   if (consistent_) UpdateCut(*consistent_, cut);
   for (SourceCut& older : waiting_) UpdateCut(older, cut);

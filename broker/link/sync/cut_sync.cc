@@ -148,7 +148,7 @@ void CutSync::FindRisks(const SourceGroups& usable, const MetadataImage& image) 
       const int64_t at_cut =
           is_in_cut ? usable.at(name).offsets.at(key).offset : copy->copied_start();
       const int64_t first = FirstOffsetAfterPromotion(image, *copy);
-      if (position.has_moved && position.here > at_cut)
+      if (position.has_moved && (position.here > at_cut || position.here < first))
         risk = " keeps the offsets that it has committed in this cluster";
       if (position.has_moved) continue;
       if (at_cut < first) gaps[key] = first;

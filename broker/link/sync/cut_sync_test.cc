@@ -69,5 +69,12 @@ TEST_F(CutSyncTest, NamesAPartitionThatIsBeingCopiedAgain) {
   EXPECT_EQ(sync_.Report().risks_size(), 1);
 }
 
+TEST_F(CutSyncTest, AnOffsetGoesBackToATruncationAtTheSource) {
+  EXPECT_EQ(CopyCommit(3), 3);
+  report_.set_agreed_source_epoch(source_.leader_epoch = 1);
+  source_.end_of_first_epoch = 1;
+  EXPECT_EQ(CopyCommit(3), 1);
+}
+
 }  // namespace
 }  // namespace conclave::link

@@ -75,8 +75,8 @@ Future<absl::Status> SyncSomeGroups(const LinkClusters& ends, const MirroredGrou
       omit(group.name(), "it has other offsets here than those that the link copies");
     } else if (scope.groups_with_own_acls.contains(group.name())) {
       omit(group.name(),
-           "it has ACLs of its own here. To allow it, select the group with 'conclave link alter "
-           "--groups'");
+           "it has ACLs of its own here. To allow it, run 'conclave link alter --groups' with this "
+           "group and all others that the link should copy");
     } else {
       *request.add_groups() = group;
     }

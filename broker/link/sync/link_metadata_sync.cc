@@ -139,6 +139,13 @@ v1::LinkSyncReport LinkMetadataSync::Report() const {
   report.mutable_late_writes()->Add(late_writes_.begin(), late_writes_.end());
   if (is_finished_) return report;
   *report.mutable_cut() = offsets_.Report();
+  const v1::LinkRecord* link = local_.image().links().Find(link_);
+  if (link != nullptr && link->settings().is_paused())
+    report.mutable_cut()->add_risks(
+        "a group that has committed here during the pause keeps those offsets");
+  if (link != nullptr && !link->settings().groups().empty())
+    report.mutable_cut()->add_risks(
+        "the offsets of groups that --groups does not select are not copied");
   for (const auto& [name, group] : offsets_.groups()) {
     if (report.groups_size() == 1000) break;
     if (!group.error.ok()) continue;

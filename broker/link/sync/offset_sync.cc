@@ -4,6 +4,7 @@
 #include <deque>
 
 #include "broker/link/source/source_groups.h"
+#include "broker/link/source/truncated_commits.h"
 #include "broker/link/sync/share_starts.h"
 #include "common/base/error/coroutine_macros.h"
 #include "common/base/types/ids.h"
@@ -75,7 +76,8 @@ struct OffsetWriter : OffsetRound {
       if (stored < lowest) offset.set_offset(lowest);
       return offset;
     }
-    // A planned move has stored the latest offset if it is here before its cut.
+    // If the latest offset is here already, a planned move has stored it. An older cut must not
+    // lower it.
     const SourceGroup::Commit& at_cut = usable.at(group).offsets.at(key);
     const SourceGroup::Commit& commit = stored == latest.offset ? latest : at_cut;
     offset.set_offset(std::min(commit.offset, copy->second.copied_end()));
@@ -134,6 +136,7 @@ Future<absl::StatusOr<SourceGroups>> ReadLinkedGroups(const LinkClusters& ends,
                          [&](const std::string& topic) { return topics.contains(topic); },
                          requires_stable};
   CO_ASSIGN_OR_RETURN(auto groups, co_await ReadGroups(ends.source, query));
+  co_await LowerTruncatedCommits(ends.source, groups);
   CO_RETURN_IF_ERROR(co_await RefineShareGroups(ends.source, topics, groups));
   std::erase_if(groups, [](const auto& entry) {
     return entry.second.offsets.empty() && entry.second.error.ok();

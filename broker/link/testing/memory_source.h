@@ -28,6 +28,7 @@
 #include "common/data/kafka/messages/list_transactions.h"
 #include "common/data/kafka/messages/metadata.h"
 #include "common/data/kafka/messages/offset_fetch.h"
+#include "common/data/kafka/messages/offset_for_leader_epoch.h"
 #include "common/data/kafka/reader.h"
 #include "common/network/transport/transport.h"
 #include "common/testing/sim/sim_clock.h"
@@ -63,6 +64,8 @@ class MemorySource : public SourceNetwork {
   std::string values;
   int64_t log_start = 0;
   int32_t leader_epoch = 0;
+  // The end of leader epoch 0, in which all groups have committed; -1 if it is unknown.
+  int64_t end_of_first_epoch = -1;
   // The offset that each group has committed in the first topic.
   std::map<std::string, int64_t> groups;
   // The state of each transactional id. All of them have producer 7 with epoch 1.
@@ -100,7 +103,8 @@ class MemorySource : public SourceNetwork {
     EXPECT_TRUE(serve(kafka::ApiVersionsRequest()) || serve(kafka::MetadataRequest()) ||
                 serve(kafka::ListOffsetsRequest()) || serve(kafka::FetchRequest()) ||
                 serve(kafka::DescribeConfigsRequest()) || serve(kafka::ListGroupsRequest()) ||
-                serve(kafka::OffsetFetchRequest()) || serve(kafka::ListTransactionsRequest()) ||
+                serve(kafka::OffsetFetchRequest()) || serve(kafka::OffsetForLeaderEpochRequest()) ||
+                serve(kafka::ListTransactionsRequest()) ||
                 serve(kafka::DescribeTransactionsRequest()))
         << header.api_key;
     return answer;
@@ -159,6 +163,12 @@ class MemorySource : public SourceNetwork {
               kafka::OffsetFetchResponse& response) const {
     response.topics.emplace_back().name = topics[0];
     response.topics[0].partitions.emplace_back().committed_offset = groups.at(request.group_id);
+    response.topics[0].partitions[0].committed_leader_epoch = 0;
+  }
+  void Answer(const kafka::OffsetForLeaderEpochRequest&,
+              kafka::OffsetForLeaderEpochResponse& response) const {
+    response.topics.emplace_back().topic = topics[0];
+    response.topics[0].partitions.emplace_back().end_offset = end_of_first_epoch;
   }
   void Answer(const kafka::ListTransactionsRequest&,
               kafka::ListTransactionsResponse& response) const {

@@ -220,14 +220,17 @@ void Replica::BeginTruncation(Offset end) {
 
 void Replica::BeginReset(Offset offset, const v1::RememberedProducers& producers,
                          std::optional<LeaderEpoch> epoch_before) {
+  const bool may_be_last_copy = metadata_.tier.HasRecords() && metadata_.tier.is_incomplete;
   LOG(WARNING)
       << name_ << ": deletes its log, which ends at offset " << log_->log_end()
       << ", and copies the leader's log, which starts at offset " << offset
       << " (reason: " << DeletionReason::kRecopied << ")"
-      << (metadata_.tier.HasRecords()
+      << (may_be_last_copy ? ". It first sets its records aside, because the bucket lacks objects"
+          : metadata_.tier.HasRecords()
               ? ". The bucket has the earlier records"
               : ". Retention or compaction has removed records there that this replica has missed");
-  Truncate(PendingTruncation::Reset(offset, ProducersFromProto(producers), epoch_before));
+  Truncate(PendingTruncation::Reset(offset, ProducersFromProto(producers), epoch_before,
+                                    may_be_last_copy ? std::optional(Offset()) : std::nullopt));
 }
 
 void Replica::RemoveBefore(Offset offset) {

@@ -117,6 +117,17 @@ Future<absl::Status> BucketMaintenance::Claim() {
         "the bucket does not belong to this cluster any more. Another cluster may have "
         "been restored from it; see 'conclave bucket unset --help'");
   }
+  // The recovered metadata may be from before a move, and the old address lacks the later records.
+  const auto note = co_await session_.uploads().Get(kMoveNote);
+  if (bucket::FailureOf(note.status()) != bucket::Failure::kNotFound)
+    CO_RETURN_IF_ERROR(note.status());
+  if (note.ok() && note->ToString() != request.bucket().url()) {
+    const std::string url = ToValidUtf8(note->ToString().substr(0, 1000));
+    CO_RETURN_IF_ERROR(environment_.open(url, /*is_new=*/false).status());
+    request.mutable_bucket()->set_url(url);
+    request.set_moves(true);
+    co_return co_await reports_.Report(std::move(request));
+  }
   owner.number = present->number;
   if (present->quorum != owner.quorum) {
     ++owner.number;

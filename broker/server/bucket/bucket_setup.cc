@@ -65,9 +65,6 @@ absl::Status CheckLacksTopicsOf(const MetadataImage& image, const v1::MetadataBa
   return absl::OkStatus();
 }
 
-// This object has the URL to which the bucket has moved.
-constexpr char kMoveNote[] = "moved-to";
-
 Future<absl::Status> CheckHasNotMoved(bucket::BucketClient& client, std::string url) {
   const auto note = co_await client.Get(kMoveNote);
   if (bucket::FailureOf(note.status()) == bucket::Failure::kNotFound) co_return absl::OkStatus();

@@ -23,6 +23,9 @@
 
 namespace conclave::broker {
 
+// The object with this key has the URL to which the bucket has moved.
+inline constexpr char kMoveNote[] = "moved-to";
+
 // Serves one request that gives the cluster a bucket, moves or verifies that bucket, or restores
 // the cluster from one.
 //

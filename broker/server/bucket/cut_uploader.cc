@@ -57,7 +57,7 @@ Future<absl::Status> CutUploader::Update(Duration interval) {
   const auto cut = co_await read_(flushes > std::max<int64_t>(flushes_, 0));
   unreadable_ = std::string(cut.status().message());
   if (!cut.ok()) co_return absl::OkStatus();
-  // A restore takes a topic for purged if the cut has it, and the metadata does not.
+  // The metadata comes first. A restore assumes that a topic was purged if only the cut has it.
   CO_RETURN_IF_ERROR(co_await metadata_.Update(interval, /*compares_now=*/true));
   CO_RETURN_IF_ERROR(co_await Store(*cut, read_at));
   if (std::ranges::any_of(cut->topics(), [](const auto& topic) {

@@ -42,6 +42,13 @@ Future<absl::StatusOr<v1::TierRoot>> CopyOfRoot(const bucket::Manifest manifest)
   co_return *root;
 }
 
+template <class Result>
+Future<Result> NoteIfDamaged(BucketService::Opened& opened, PartitionId id, Future<Result> read) {
+  Result result = co_await read;
+  if (!result.ok()) co_await opened.writers.NoteFailedRead(id, result.status());
+  co_return result;
+}
+
 }  // namespace
 
 Future<absl::StatusOr<bucket::TierRead>> ReadTier(BucketService& bucket, Executor& caller,
@@ -51,8 +58,10 @@ Future<absl::StatusOr<bucket::TierRead>> ReadTier(BucketService& bucket, Executo
   auto read = co_await bucket.Call<absl::StatusOr<bucket::TierRead>>(
       caller, bucket_id, BucketService::Kind::kRead,
       [id, pointer, from, max_bytes](BucketService::Opened& opened) {
-        return ReadWith(bucket::TierReader({opened.session->read_cache(), id, pointer}), from,
-                        max_bytes);
+        return NoteIfDamaged(
+            opened, id,
+            ReadWith(bucket::TierReader({opened.session->read_cache(), id, pointer}), from,
+                     max_bytes));
       });
   if (read.ok()) co_return read;
   // Kafka's Java consumer fetches again at once after an error.
@@ -67,8 +76,9 @@ Future<bucket::TierReader::Found> SearchTier(BucketService& bucket, Executor& ca
   auto found = co_await bucket.Call<bucket::TierReader::Found>(
       caller, bucket_id, BucketService::Kind::kRead,
       [id, pointer, asked](BucketService::Opened& opened) {
-        return Search(bucket::TierReader({opened.session->read_cache(), id, pointer}),
-                      Offset(pointer.log_start()), asked);
+        return NoteIfDamaged(opened, id,
+                             Search(bucket::TierReader({opened.session->read_cache(), id, pointer}),
+                                    Offset(pointer.log_start()), asked));
       });
   if (!found.ok()) co_return AsReadError(found.status());
   co_return found;

@@ -191,8 +191,7 @@ Future<v1::VerifyBucketResponse> VerifyTiers(const MetadataImage& current, Bucke
 }
 
 Future<absl::Status> StoreDamageNote(bucket::BucketClient& client, PartitionId id) {
-  return client.Put(KeyOfDamageNote(id),
-                    Buffer("A verification has found damage in this partition.\n"));
+  return client.Put(KeyOfDamageNote(id), Buffer("A broker has found damage in this partition.\n"));
 }
 
 Future<absl::Status> CheckDamageIsRepaired(const MetadataImage& image, BucketClientSet& session) {

@@ -3,10 +3,13 @@
 #include <utility>
 
 #include "broker/bucket/manifest.h"
+#include "broker/server/bucket/tier_verification.h"
 #include "common/base/error/coroutine_macros.h"
 #include "common/base/error/error.h"
+#include "common/base/types/time.h"
 #include "common/data/feature/release.h"
 #include "common/data/metadata/partition_tier.h"
+#include "common/network/bucket/bucket_client.h"
 #include "common/network/bucket/bucket_error.h"
 #include "conclave/v1/errors.pb.h"
 #include "glog/logging.h"
@@ -52,7 +55,9 @@ Future<absl::StatusOr<int64_t>> TierWriterRegistry::Change(PartitionId id, TierA
   entry->writer.SetFeatureLevel(image_.feature_level());
   const absl::Status result = co_await Run(*entry, generation, work);
   // Another bucket may be mounted at the same path now. A rebuild must not write into that one.
-  if (bucket::IsLostOrDamaged(result)) checked_owner_ = 0;
+  // A replaced cluster must not upload again with each retry.
+  if (bucket::IsLostOrDamaged(result) || ErrorCodeOf(result) == v1::POLICY_VIOLATION)
+    checked_owner_ = 0;
   CHECK(std::exchange(entry->is_busy, false));
   if (SuggestsLoss(result)) CO_RETURN_IF_ERROR(co_await SetIncomplete(image_, reports_, true));
 
@@ -93,7 +98,23 @@ Future<absl::Status> TierWriterRegistry::SweepPartition(PartitionId id, v1::Tier
   co_return result;
 }
 
+Future<bool> TierWriterRegistry::NoteFailedRead(PartitionId id, absl::Status error) {
+  if (!SuggestsLoss(error) || bucket::FailureOf(error) == bucket::Failure::kNotFound ||
+      image_.bucket().record().id() != bucket_id_ || BucketOwnerOf(image_) == 0 ||
+      image_.feature_level() < kCutLevel)
+    co_return false;
+  bucket::BucketClient& client = session_.uploads();
+  if (!noted_.emplace(id, client.executor().clock().Now() + Duration::Seconds(5)).second)
+    co_return false;
+  absl::Status stored = co_await bucket::CheckOwner(client, OwnerIn(image_));
+  if (stored.ok()) stored = co_await StoreDamageNote(client, id);
+  LOG_IF(WARNING, !stored.ok()) << "cannot note the damage in the bucket: " << Describe(stored);
+  co_return stored.ok();
+}
+
 void TierWriterRegistry::Prune() {
+  const MonotonicTime now = session_.uploads().executor().clock().Now();
+  std::erase_if(noted_, [now](const auto& entry) { return entry.second <= now; });
   std::erase_if(entries_, [this](const auto& entry) {
     return !IsCurrent(entry.first, entry.second->authority);
   });

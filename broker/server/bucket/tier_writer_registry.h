@@ -13,6 +13,7 @@
 #include "broker/server/bucket/bucket_reporter.h"
 #include "common/base/executor/future.h"
 #include "common/base/random/random.h"
+#include "common/base/types/time.h"
 #include "common/data/bucket/tier_commit.h"
 #include "common/data/metadata/image.h"
 #include "common/data/metadata/partition.h"
@@ -53,6 +54,11 @@ class TierWriterRegistry {
   Future<absl::Status> SweepPartition(PartitionId id, v1::TierPointer pointer,
                                       bucket::GarbageSweep::Scope scope);
 
+  // Stores a note in the bucket if a read has failed in a way that no listing shows. Without the
+  // note,
+  // the bucket would soon count as complete again, and the disks would delete the last copy.
+  Future<bool> NoteFailedRead(PartitionId id, absl::Status error);
+
   // Removes the writers whose bucket owner, leader epoch or broker epoch is outdated.
   void Prune();
 
@@ -73,6 +79,8 @@ class TierWriterRegistry {
   BucketReporter& reports_;
   Random random_;
   std::map<PartitionId, std::shared_ptr<Entry>> entries_;
+  // The partitions with a recent note, and the time at which each may get another one.
+  std::map<PartitionId, MonotonicTime> noted_;
   // The ownership epoch that this broker has found in the bucket. The broker uploads nothing before
   // it has checked this number, because a different bucket may be mounted at the same path.
   int32_t checked_owner_ = 0;

@@ -77,12 +77,13 @@ class FetchCursor : private ReplicaWatcher {
   bool ReadFromMemory(size_t max_bytes);
   // Starts to read up to `max_bytes` from the files or the bucket, unless there is an error or
   // nothing to read.
-  // A read from the bucket becomes late after `patience`; see TierFetch.
+  // The fetch waits for a read from the bucket for at most `patience`; see TierFetch.
   void StartFileRead(const ReadClient& client, size_t max_bytes,
                      Duration patience = TierFetch::kPatience);
   bool has_late_read() const { return late_read_ != nullptr; }
   bool is_downloading() const { return late_read_ != nullptr && !late_read_->is_done(); }
-  // Returns true if the next read would ask the bucket for records that no late read has got.
+  // Returns true if the next read would ask the bucket for records that no earlier read has
+  // downloaded.
   bool NeedsDownload();
   bool is_reading_tier() const { return tier_read_ != nullptr; }
   // The `max_bytes` of the read that has been started; 0 if there is none.

@@ -9,6 +9,8 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/group/share/share_descriptions.h"
+#include "broker/group/share/truncated_progress.h"
+#include "broker/share/types.h"
 #include "common/base/error/error.h"
 #include "common/base/executor/future_group.h"
 #include "common/base/types/ids.h"
@@ -31,6 +33,7 @@ class ShareSurvey : public std::enable_shared_from_this<ShareSurvey> {
         statuses_(std::move(statuses)),
         bounds_(statuses_.size()),
         in_memory_(statuses_.size()),
+        epoch_ends_(statuses_.size()),
         first_batches_(statuses_.size()) {}
 
   void Run(size_t max_ages, ShareSurveyDone done) {
@@ -41,6 +44,7 @@ class ShareSurvey : public std::enable_shared_from_this<ShareSurvey> {
           indexes, bounds_, calls);
       Ask(leader, share_methods::kInspectSharePartitions, Inspection(indexes), indexes, in_memory_,
           calls);
+      AskForTruncations(leader, indexes, calls);
     }
     calls.All().Then([self = shared_from_this(), started, max_ages, done](const auto&) {
       for (const size_t index : started) self->Count(index);
@@ -132,6 +136,26 @@ class ShareSurvey : public std::enable_shared_from_this<ShareSurvey> {
     peers_.Call(leader, method, std::move(request), store, kShareQueryTimeout);
   }
 
+  // After an unclean election, other records may have the offsets that a stopped group has
+  // finished.
+  void AskForTruncations(const std::string& leader, const Indexes& indexes,
+                         FutureGroup<bool>& calls) {
+    v1::OffsetsForLeaderEpochRequest request;
+    Indexes asked;
+    for (const size_t index : indexes) {
+      const share::Progress* progress = ProgressOf(statuses_[index]);
+      if (progress == nullptr || progress->end.epoch < LeaderEpoch(0)) continue;
+      v1::EpochQuery& query = *request.add_partitions();
+      query.set_topic_id(statuses_[index].partition.topic_id());
+      query.set_partition(statuses_[index].partition.partition());
+      query.set_leader_epoch(progress->end.epoch.value());
+      checked_ends_[asked.emplace_back(index)] = progress->end;
+    }
+    if (!asked.empty())
+      Ask(leader, fetch_methods::kOffsetsForLeaderEpoch, std::move(request), asked, epoch_ends_,
+          calls);
+  }
+
   void Count(size_t index) {
     ShareStatus& status = statuses_[index];
     const v1::ListOffsetsResult& bounds = bounds_[index];
@@ -152,7 +176,13 @@ class ShareSurvey : public std::enable_shared_from_this<ShareSurvey> {
           bounds.has_last_stable_offset() &&
           ResolveShareGroupConfig(peers_.image().ConfigsOfGroup(status.group)).read_committed;
       const Offset end(stops_early ? bounds.last_stable_offset() : bounds.high_watermark());
-      group::CountStoredRecords(*progress, {Offset(bounds.log_start_offset()), end}, WallNow(),
+      share::Progress valid = *progress;
+      if (checked_ends_.contains(index) && checked_ends_[index] == valid.end) {
+        const v1::EpochEnd& epoch = epoch_ends_[index];
+        if (epoch.error().code() != v1::NONE) return Fail(index, epoch.error());
+        group::CutProgressAt(Offset(epoch.end_offset()), valid.end.epoch, valid);
+      }
+      group::CountStoredRecords(valid, {Offset(bounds.log_start_offset()), end}, WallNow(),
                                 status.partition);
       if (status.partition.archiving() > 0)
         status.partition.set_dead_letter_problem(
@@ -189,7 +219,10 @@ class ShareSurvey : public std::enable_shared_from_this<ShareSurvey> {
   // The answers of the leaders, in the order of `statuses_`.
   std::vector<v1::ListOffsetsResult> bounds_;
   std::vector<v1::SharePartitionDescription> in_memory_;
+  std::vector<v1::EpochEnd> epoch_ends_;
   std::vector<v1::ListOffsetsResult> first_batches_;
+  // The stored ends for which `epoch_ends_` has an answer.
+  std::map<size_t, share::LogPosition> checked_ends_;
 };
 
 }  // namespace

@@ -48,6 +48,7 @@ std::optional<RestoredEnd> BucketState::RestoredEndOf(const PartitionId& id,
   RestoredEnd end{LeaderEpoch(record.restore_epoch()),
                   Offset(index >= 0 && index < record.ends_size() ? record.ends(index) : 0)};
   end.partitions = record.ends_size();
+  if (index >= 0 && index < record.starts_size()) end.log_start = Offset(record.starts(index));
   if (index < 0 || index >= record.cut_starts_size()) return end;
   end.group_offset = Offset(record.cut_starts(index));
   if (const auto* position = FindPositionAtCut(record, group, index)) {

@@ -20,6 +20,7 @@ struct RestoredEnd {
   std::optional<uint32_t> progress_checksum = std::nullopt;
   // The number of restored partitions of the topic.
   int32_t partitions = 0;
+  Offset log_start = {};
 };
 
 }  // namespace conclave

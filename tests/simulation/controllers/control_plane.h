@@ -155,6 +155,7 @@ class ControlPlane {
   bool IsUp(int node) const { return hosts_[static_cast<size_t>(node)].executor != nullptr; }
   // Returns true if the node was asked to stop, or may end because of a disk error.
   bool IsEnding(int node) const { return host(node).stopping || host(node).may_fail; }
+  bool IsStopping(int node) const { return host(node).stopping; }
   void Pause(int node);
   void Resume(int node);
   bool IsPaused(int node) const { return IsUp(node) && host(node).executor->paused(); }

@@ -57,6 +57,9 @@ void Repair(World& world, Model& model, RandomOperator& admin, Machines& machine
   ResetSettings(world.image(), admin);
   world.Await("the cluster does not recover", [&] {
     machines.StartAll();
+    for (int node = 0; node < world.plane().nodes(); ++node) {
+      if (world.plane().IsStopping(node)) return std::string("a broker is still stopping");
+    }
     const absl::Status helped = UndeleteAndElect(world.image(), model, admin);
     return helped.ok() ? world.WhyNotWhole() : Describe(helped);
   });

@@ -57,7 +57,10 @@ std::string CutConsequences(const v1::CutReport& cut, const v1::CutChoice& choic
            ? "Groups repeat their work since then."
            : "Groups may repeat their work from their first records on. Check their "
              "offsets before you start them. Further topics and records may be missing.") +
-      " An application's state, such as a sum, may count the repeated records twice.\n";
+      " An application's state, such as a sum, may count the repeated records twice.\n"
+      "State in topics is newer than the cut. An application that remembers there what it has "
+      "sent, such as Kafka Streams with suppress() or a source connector, may skip results: reset "
+      "its state.\n";
   if (choice.uses_newest_offsets())
     text =
         "Groups get their newest offsets, so applications may skip work whose results are lost.\n";

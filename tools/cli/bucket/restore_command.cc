@@ -141,6 +141,9 @@ int RestoreFromBucket(const Globals& globals, const ClusterAccess& access,
   const auto begun = BeginRestore(patient, options);
   if (!begun.ok()) return Report(begun.status());
   const v1::SetBucketResponse* restored = begun->has_value() ? &**begun : nullptr;
+  // The operator needs these warnings even if the command is interrupted during the downloads.
+  if (restored != nullptr)
+    (globals.json() ? std::cerr : out) << RestoredGroupsText(*restored, options) << std::flush;
 
   AdminSession session(access, timeout);
   const absl::Status finished =
@@ -154,8 +157,7 @@ int RestoreFromBucket(const Globals& globals, const ClusterAccess& access,
                                   : Json{{"url", options.url}, {"has_begun_earlier", true}};
   if (!globals.json())
     out << (restored != nullptr
-                ? RestoreText(*restored, options.is_rehearsal) +
-                      RestoredGroupsText(*restored, options)
+                ? RestoreText(*restored, options.is_rehearsal)
                 : "The cluster has been restored from this bucket already, so this command has no "
                   "report. 'conclave bucket status' names the topics without a backup, and "
                   "'conclave group describe' shows where a group continues.\n")

@@ -119,6 +119,12 @@ int RemoveAcls(const Globals& globals, AdminSession& session, const Acls& acls) 
       exit_code = Report(response.status());
       break;
     }
+    for (const std::string& link : response->copying_links()) {
+      std::cerr << "conclave: warning: link " << link
+                << " has copied such an ACL, and may copy it again. Remove it at the source, too, "
+                   "or add a denial here"
+                << std::endl;
+    }
     for (int i = 0; i < std::min(request.filters_size(), response->results_size()); ++i) {
       const auto& deleted = response->results(i).deleted();
       removed.insert(removed.end(), deleted.begin(), deleted.end());

@@ -8,11 +8,13 @@
 #include "broker/log/log_reader.h"
 #include "broker/partition/replica/remembered_producers.h"
 #include "broker/partition/replica/replica.h"
+#include "broker/server/fetch/buffer_batch_reader.h"
 #include "common/base/buffer/buffer.h"
 #include "common/base/error/coroutine_macros.h"
 #include "common/base/error/error.h"
 #include "common/data/metadata/restored_end.h"
 #include "common/data/record/batch_filter.h"
+#include "common/data/record/batch_header.h"
 #include "conclave/v1/errors.pb.h"
 #include "glog/logging.h"
 
@@ -27,10 +29,19 @@ absl::Status LogHasChanged() {
 
 Future<absl::Status> Immediately(absl::Status status) { co_return status; }
 
-Future<absl::Status> SalvageUpTo(bucket::TierWriter& writer, std::shared_ptr<Offset> end,
-                                 std::optional<RestoredEnd> restored) {
-  CO_ASSIGN_OR_RETURN(*end, co_await writer.Salvage(*end, restored));
+Future<absl::Status> SalvageUpTo(bucket::TierWriter& writer, std::shared_ptr<Offset> end) {
+  CO_ASSIGN_OR_RETURN(*end, co_await writer.Salvage(*end));
   co_return absl::OkStatus();
+}
+
+bool HasRemovedRecords(const Buffer& batches) {
+  BufferBatchReader reader(batches);
+  for (size_t position = 0; position < batches.size();) {
+    const BatchHeader header = reader.SkipBatch();
+    if (header.count < header.next_offset() - header.base_offset) return true;
+    position += static_cast<size_t>(header.size_bytes());
+  }
+  return false;
 }
 
 }  // namespace
@@ -139,9 +150,8 @@ Future<TierUpdater::Result> TierUpdater::Rebuild(LocalLogState log) {
     CO_ASSIGN_OR_RETURN(const Replica* const current, context_.leadership->Get());
     if (*from < current->reader().local_start()) {
       *from = std::min(current->reader().local_start(), end);
-      const auto restored = context_.image.bucket().RestoredEndOf(current->id());
-      const Result salvaged = co_await Change(
-          [=](bucket::TierWriter& writer) { return SalvageUpTo(writer, from, restored); });
+      const Result salvaged =
+          co_await Change([=](bucket::TierWriter& writer) { return SalvageUpTo(writer, from); });
       CO_RETURN_IF_ERROR(salvaged.status());
       continue;
     }
@@ -179,6 +189,11 @@ Future<absl::StatusOr<TierUpdater::Object>> TierUpdater::ReadObject(Offset from,
   if (batches.empty()) co_return LogHasChanged();
   CO_ASSIGN_OR_RETURN(replica, context_.leadership->Get());
   compacted_end_ = std::min(replica->log().compaction().end, replica->reader().end());
+  // This replica may have copied a log that an earlier leader had compacted up to its end.
+  if (HasRemovedRecords(batches)) {
+    const Offset inherited = replica->reader().EndOfEpoch(context_.leadership->epoch() - 1).end;
+    compacted_end_ = std::max(compacted_end_, std::min(inherited, replica->last_stable_offset()));
+  }
   object.upload.producers = ProducersToProto(replica->log().producers().Below(object.end));
   co_return object;
 }

@@ -68,7 +68,7 @@ void UploadScheduler::EverySecond() {
 }
 
 void UploadScheduler::Enqueue(const PartitionId& id) {
-  // StartChanges() passes an upload on to its own lane.
+  // StartChanges() moves the partition to the queue for uploads if it needs one.
   urgent_.Add(id);
   StartLater();
 }
