@@ -29,7 +29,7 @@ std::string Minutes(Duration duration) {
 }
 
 // Returns true if the group has had neither members nor commits for the time `retention`.
-bool HasExpired(const Group& group, Duration retention, WallTime now) {
+bool HasExpired(const Group& group, const TopicView& topics, Duration retention, WallTime now) {
   const auto is_old = [&](WallTime time) {
     return now.unix_millis() - time.unix_millis() >= retention.milliseconds();
   };
@@ -40,9 +40,10 @@ bool HasExpired(const Group& group, Duration retention, WallTime now) {
   if (!group.pending.empty()) return false;
   if (group.MemberCount() > 0 || !group.empty_since || !is_old(*group.empty_since)) return false;
   // Commits update `empty_since` only once a minute. The retention may be shorter, so the age of
-  // each offset counts, too.
-  return std::all_of(group.offsets.begin(), group.offsets.end(),
-                     [&](const auto& entry) { return is_old(entry.second.committed_at); });
+  // each offset counts, too. A redrive that lost its offsets would send old dead letters again.
+  return std::all_of(group.offsets.begin(), group.offsets.end(), [&](const auto& entry) {
+    return is_old(entry.second.committed_at) && !topics.HasDeadLetters(entry.first.topic);
+  });
 }
 
 bool Selects(const v1::GroupTopicPartitions& asked, const PartitionId& partition,
@@ -181,7 +182,8 @@ void GroupCleaner::ExpireGroups(Now now) {
   for (const auto& [name, group] : runtime_.speculative().groups()) {
     if (members_.Count(name) > 0) {
       active.push_back(name);
-    } else if (HasExpired(group, runtime_.config().offsets_retention, now.wall)) {
+    } else if (HasExpired(group, runtime_.topics(), runtime_.config().offsets_retention,
+                          now.wall)) {
       expired.push_back(name);
     }
   }

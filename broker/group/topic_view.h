@@ -43,6 +43,10 @@ class TopicView {
   }
   bool IsDeleted(TopicId id) const { return is_deleted_ && is_deleted_(id); }
 
+  // Sets the callback that recognizes a topic for dead letters.
+  void SetHasDeadLetters(std::function<bool(TopicId)> has) { has_dead_letters_ = std::move(has); }
+  bool HasDeadLetters(TopicId id) const { return has_dead_letters_ && has_dead_letters_(id); }
+
   using RestoredEndFinder =
       std::function<std::optional<RestoredEnd>(const PartitionId&, const std::string& group)>;
   // Sets the callback that returns the end offset up to which a partition was restored from the
@@ -88,6 +92,7 @@ class TopicView {
   const Matches& MatchesOf(const std::string& pattern) const;
 
   std::function<bool(TopicId)> is_deleted_;
+  std::function<bool(TopicId)> has_dead_letters_;
   RestoredEndFinder find_restored_end_;
   const LinkState* links_ = nullptr;
   std::map<std::string, TopicInfo> by_name_;

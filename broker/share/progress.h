@@ -22,7 +22,7 @@ using ClaimId = StrongInt<struct ClaimIdTag, uint64_t>;
 // The sequence number of a progress update. It starts at 1 for each ClaimId.
 using UpdateNumber = StrongInt<struct UpdateNumberTag, uint64_t>;
 
-// Consecutive unfinished records of one page. Locks are not stored.
+// Consecutive unfinished records of one page.
 struct StoredRange {
   OffsetRange offsets;
   int32_t failed_deliveries = 0;
@@ -33,6 +33,11 @@ struct StoredRange {
   // was stored. A new leader waits at most `delay`, even if its clock is wrong.
   WallTime retry_time = {};
   Duration delay = {};
+  Failures failures = {};
+  // The worker that may get the lock back from a new leader. If `is_locked` is true, the new leader
+  // waits for that.
+  MemberKey worker = kNoMember;
+  bool is_locked = false;
 
   friend bool operator==(const StoredRange&, const StoredRange&) = default;
 };

@@ -30,5 +30,20 @@ TEST(ProgressProtosTest, OnlyAnUpdateKeepsEmptyPages) {
   EXPECT_TRUE(FromProto(proto).pages.empty());
 }
 
+TEST(ProgressProtosTest, APageStoresEachStateOnce) {
+  std::vector<StoredRange> ranges;
+  for (uint32_t offset = 1024; offset < 2048; offset += 2) {
+    ranges.push_back({.offsets = {Offset(offset), Offset(offset + 1)},
+                      .failures = {1, MemberKey(offset % 8), "error"},
+                      .worker = MemberKey(9),
+                      .is_locked = true});
+  }
+  v1::SharePage page = ToProto(1, ranges);
+  EXPECT_LT(page.ByteSizeLong(), 1700U);
+  EXPECT_EQ(FromProto(page), ranges);
+  page.set_layout(2, 99);
+  EXPECT_TRUE(FromProto(page).at(0).offsets.empty());
+}
+
 }  // namespace
 }  // namespace conclave::share

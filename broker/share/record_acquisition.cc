@@ -13,11 +13,11 @@ int64_t RecordAcquisition::DropMissingRecords() {
   return before - records_.size();
 }
 
-std::vector<Delivery> RecordAcquisition::LockLastAttempt() {
+std::vector<Delivery> RecordAcquisition::LockOne(const RetryFilter& filter) {
   for (const LogBatch& batch : read_) {
-    const auto range = records_.Find(Stage::kLastAttempt, batch.offsets.begin);
+    const auto range = records_.FindRetry(filter, batch.offsets.begin);
     if (!range || locked_ > 0) break;
-    Lock(range->offsets.Intersect(batch.offsets).First(1), range->state.delivery_count);
+    Lock(range->offsets.Intersect(batch.offsets).First(1), range->state);
   }
   return std::exchange(deliveries_, {});
 }
@@ -29,7 +29,7 @@ std::vector<Delivery> RecordAcquisition::LockRecords(const Limits& limits) {
     if (batch.offsets.begin > end_.offset) break;
     if (batch.is_deliverable) {
       if (locked_ >= limits.max_records) break;
-      LockRetries(batch.offsets, max_records);
+      LockRetries(batch.offsets, max_records, limits.retries);
       LockNewRecords(batch, max_records, limits.max_unfinished);
     } else if (batch.offsets.end > end_.offset) {
       end_ = {batch.offsets.end, batch.epoch};
@@ -45,12 +45,12 @@ void RecordAcquisition::DropRetries(OffsetRange offsets) {
   }
 }
 
-void RecordAcquisition::LockRetries(OffsetRange offsets, int64_t max_records) {
+void RecordAcquisition::LockRetries(OffsetRange offsets, int64_t max_records,
+                                    const RetryFilter& filter) {
   while (locked_ < max_records) {
-    const auto range = records_.Find(Stage::kAvailable, offsets.begin);
+    const auto range = records_.FindRetry(filter, offsets.begin);
     if (!range || range->offsets.begin >= offsets.end) return;
-    Lock(range->offsets.Intersect(offsets).First(max_records - locked_),
-         range->state.delivery_count);
+    Lock(range->offsets.Intersect(offsets).First(max_records - locked_), range->state);
   }
 }
 
@@ -59,20 +59,28 @@ void RecordAcquisition::LockNewRecords(const LogBatch& batch, int64_t max_record
   const OffsetRange unread{end_.offset, batch.offsets.end};
   const OffsetRange taken =
       unread.First(std::min(max_records - locked_, max_unfinished - records_.size()));
-  Lock(taken, /*earlier_deliveries=*/0);
+  Lock(taken, RecordState());
   if (!taken.empty()) end_ = {taken.end, batch.epoch};
 }
 
-void RecordAcquisition::Lock(OffsetRange offsets, int32_t earlier_deliveries) {
+void RecordAcquisition::Lock(OffsetRange offsets, const RecordState& before) {
   if (offsets.empty()) return;
-  const int32_t count = earlier_deliveries + 1;
-  records_.Put(offsets, {Stage::kLocked, count, session_, lock_deadline_});
+  const int32_t count = before.delivery_count + 1;
+  const bool is_suspect = before.failures.is_suspect();
+  // Only a worker reports when it starts a suspect. Other members get it in a response of its own.
+  records_.Put(offsets, {.stage = Stage::kLocked,
+                         .delivery_count = count,
+                         .holder = session_,
+                         .deadline = lock_deadline_,
+                         .failures = before.failures,
+                         .worker = member_.is_worker ? member_.key : kNoMember,
+                         .runs_alone = is_suspect && !member_.is_worker});
   locked_ += offsets.size();
   if (!deliveries_.empty() && deliveries_.back().offsets.end == offsets.begin &&
       deliveries_.back().delivery_count == count) {
     deliveries_.back().offsets.end = offsets.end;
   } else {
-    deliveries_.push_back({offsets, count});
+    deliveries_.push_back({offsets, count, is_suspect});
   }
 }
 

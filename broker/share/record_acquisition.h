@@ -27,6 +27,7 @@ struct LogBatch {
 struct Delivery {
   OffsetRange offsets;
   int32_t delivery_count = 0;
+  bool is_suspect = false;
 
   friend bool operator==(const Delivery&, const Delivery&) = default;
 };
@@ -39,38 +40,40 @@ class RecordAcquisition {
     // If true, the fetch may exceed `max_records` to reach the end of a batch.
     bool completes_batch = false;
     int64_t max_unfinished = 0;
+    RetryFilter retries = [](const RetryKind&) { return true; };
   };
 
   // `end` is the position of the first record that has never been delivered. The batches of
   // `read` must ascend.
   RecordAcquisition(UnfinishedRecords& records, LogPosition& end, std::span<const LogBatch> read,
-                    SessionId session, MonotonicTime lock_deadline)
+                    SessionId session, MonotonicTime lock_deadline, MemberInfo member = {})
       : records_(records),
         end_(end),
         read_(read),
         session_(session),
-        lock_deadline_(lock_deadline) {}
+        lock_deadline_(lock_deadline),
+        member_(member) {}
 
   // Cancels the redelivery of records that compaction has removed or that the isolation level now
   // hides. Returns their number. Call this before the Lock methods.
   int64_t DropMissingRecords();
-  // Locks a single record that has only one delivery attempt left, if the batches contain such a
-  // record.
-  std::vector<Delivery> LockLastAttempt();
+  // Locks only the first available record that `filter` accepts, if the batches contain one.
+  std::vector<Delivery> LockOne(const RetryFilter& filter);
   // Locks available and new records, and moves `end` past the offsets that need no delivery.
   std::vector<Delivery> LockRecords(const Limits& limits);
 
  private:
   void DropRetries(OffsetRange offsets);
-  void LockRetries(OffsetRange offsets, int64_t max_records);
+  void LockRetries(OffsetRange offsets, int64_t max_records, const RetryFilter& filter);
   void LockNewRecords(const LogBatch& batch, int64_t max_records, int64_t max_unfinished);
-  void Lock(OffsetRange offsets, int32_t earlier_deliveries);
+  void Lock(OffsetRange offsets, const RecordState& before);
 
   UnfinishedRecords& records_;
   LogPosition& end_;
   const std::span<const LogBatch> read_;
   const SessionId session_;
   const MonotonicTime lock_deadline_;
+  const MemberInfo member_;
   std::vector<Delivery> deliveries_;
   int64_t locked_ = 0;
 };

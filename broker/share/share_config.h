@@ -29,6 +29,10 @@ struct ShareConfig {
   bool has_fair_shares = false;
   // If true, a record is archived only after its dead letter is committed (KIP-1191).
   bool has_dead_letters = false;
+  // If false, no lock lasts longer than `lock_duration`.
+  bool allows_renewal = true;
+  // True if the feature level allows storing the holders and the Failures of records.
+  bool stores_locks = true;
 };
 
 }  // namespace conclave::share

@@ -3,8 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "broker/share/failure_rules.h"
+#include "broker/share/session_table.h"
 #include "broker/share/stored_pages.h"
-#include "common/base/random/backoff.h"
 #include "glog/logging.h"
 
 namespace conclave::share {
@@ -21,12 +22,8 @@ bool AreAscending(std::span<const Acknowledgement> acknowledgements) {
   return true;
 }
 
-Duration RetryDelay(const ShareConfig& config, const Acknowledgement& release,
-                    int32_t delivery_count) {
-  const Duration limit = config.max_retry_delay;
-  if (release.delay) return std::min(*release.delay, limit);
-  return Backoff(config.retry_delay, limit).After(delivery_count);
-}
+// A short job ends before its lock is stored, and so needs no additional update.
+constexpr Duration kLockStoreDelay = Duration::Milliseconds(100);
 
 // Divides and rounds up. The result is at least 1.
 int64_t EqualPart(int64_t total, size_t parts) {
@@ -44,14 +41,22 @@ SharePartition::SharePartition(const ShareConfig& config, const Progress& progre
   Tick(now);
   // The stored pages are still right for the records whose delay has ended.
   records_.TakeChangedPages();
-  SetConfig(config);
+  SetConfig(config, now);
+  if (records_.size() > 0) sessions_.ExpectMembers(now.mono);
 }
 
-void SharePartition::SetConfig(const ShareConfig& config) {
-  if (std::exchange(config_, config).delivery_limit != config.delivery_limit) {
-    for (const auto& [offsets, state] : records_.Within({Offset(), end_.offset})) {
-      if (state.stage == Stage::kAvailable || state.stage == Stage::kLastAttempt)
-        MakeAvailable(offsets, state.delivery_count);
+void SharePartition::SetConfig(const ShareConfig& config, Now now) {
+  const ShareConfig old = std::exchange(config_, config);
+  const bool is_sooner =
+      config.retry_delay < old.retry_delay || config.max_retry_delay < old.max_retry_delay;
+  if (is_sooner) updates_.RequestUpdate();
+  if (is_sooner || old.delivery_limit != config.delivery_limit) {
+    for (auto [offsets, state] : records_.Within({Offset(), end_.offset})) {
+      if (state.stage == Stage::kDelayed && is_sooner)
+        state.deadline =
+            std::min(state.deadline, now.mono + RetryDelay(config, state.delivery_count));
+      if (state.stage == Stage::kAvailable || state.stage == Stage::kDelayed)
+        SetUnlocked(offsets, state);
     }
   }
   if (config.has_dead_letters) return;
@@ -75,13 +80,15 @@ void SharePartition::LogTruncated(LogPosition position) {
   updates_.RequestUpdate();
 }
 
-void SharePartition::OpenSession(SessionId session) {
-  if (!sessions_.contains(session)) sessions_[session] = {updates_.RequestUpdate()};
+void SharePartition::OpenSession(SessionId session, MemberInfo member) {
+  if (sessions_.Find(session) == nullptr)
+    sessions_.Add(session, {member, updates_.RequestUpdate()});
 }
 
 void SharePartition::CloseSession(SessionId session, Now now) {
-  sessions_.erase(session);
+  if (HoldsRecords(session)) sessions_.ExpectMembers(now.mono);
   ReleaseOthers(session, {}, now);
+  sessions_.Remove(session);
 }
 
 void SharePartition::ReleaseOthers(SessionId session, std::span<const Delivery> kept, Now now) {
@@ -89,19 +96,18 @@ void SharePartition::ReleaseOthers(SessionId session, std::span<const Delivery> 
     for (; !kept.empty(); kept = kept.subspan(1)) {
       const OffsetRange common = rest.Intersect(kept.front().offsets);
       if (!common.empty() && kept.front().delivery_count == state.delivery_count) {
-        if (rest.begin < common.begin)
-          FailDelivery({{rest.begin, common.begin}, state}, Duration(), now);
+        if (rest.begin < common.begin) LoseLock({{rest.begin, common.begin}, state}, now);
         rest.begin = common.end;
       }
       if (kept.front().offsets.end > rest.end) break;
     }
-    if (!rest.empty()) FailDelivery({rest, state}, Duration(), now);
+    if (!rest.empty()) LoseLock({rest, state}, now);
   }
 }
 
 void SharePartition::ReturnRecords(SessionId session) {
   for (const auto& [offsets, state] : HeldBy(session))
-    MakeAvailable(offsets, state.delivery_count - 1);
+    SetUnlocked(offsets, {.delivery_count = state.delivery_count - 1, .failures = state.failures});
 }
 
 std::vector<RecordRange> SharePartition::HeldBy(SessionId session) const {
@@ -119,8 +125,13 @@ std::vector<RecordRange> SharePartition::HeldBy(SessionId session) const {
 
 std::optional<Offset> SharePartition::NextRead(const Fetch& fetch, Now now) const {
   if (Allowance(fetch, now) <= 0) return std::nullopt;
-  const std::optional<Offset> last_attempt = FirstReadable(Stage::kLastAttempt);
-  return last_attempt && MayGetLastAttempt(fetch.session) ? last_attempt : NextOrdinaryRead();
+  for (const bool suspects : {true, false}) {
+    const auto retry = records_.FindRetry(RetriesFor(fetch.session, suspects, now));
+    // The high watermark of a new leader may still be below a record that was delivered.
+    if (retry && retry->offsets.begin < readable_.end) return retry->offsets.begin;
+  }
+  if (end_.offset >= readable_.end || is_full()) return std::nullopt;
+  return end_.offset;
 }
 
 std::vector<Delivery> SharePartition::Acquire(const Fetch& fetch, std::span<const LogBatch> read,
@@ -130,25 +141,29 @@ std::vector<Delivery> SharePartition::Acquire(const Fetch& fetch, std::span<cons
   if (max_records <= 0) return {};
   while (!read.empty() && read.back().offsets.end > readable_.end)
     read = read.first(read.size() - 1);
+  const MemberInfo member = sessions_.Find(fetch.session)->member;
+  if (member.is_worker && config_.stores_locks)
+    store_locks_at_ = std::min(store_locks_at_, now.mono + kLockStoreDelay);
   RecordAcquisition acquisition(records_, end_, read, fetch.session,
-                                now.mono + config_.lock_duration);
+                                now.mono + config_.lock_duration, member);
   if (const int64_t missing = acquisition.DropMissingRecords(); missing > 0) {
     totals_.deleted += missing;
     updates_.RequestUpdate();
   }
-  Session& session = sessions_.at(fetch.session);
   std::vector<Delivery> deliveries;
-  if (MayGetLastAttempt(fetch.session)) deliveries = acquisition.LockLastAttempt();
-  session.previous_fetch_was_last_attempt = !deliveries.empty();
+  if (fetch.allows_suspect)
+    deliveries = acquisition.LockOne(RetriesFor(fetch.session, /*suspects=*/true, now));
   if (!deliveries.empty()) {
-    session.last_attempt = deliveries.front().offsets;
+    sessions_.SetSuspect(fetch.session, deliveries.front().offsets);
     return deliveries;
   }
+  sessions_.SetSuspect(fetch.session, {});
   const LogPosition old_end = end_;
   deliveries =
       acquisition.LockRecords({.max_records = max_records,
                                .completes_batch = !fetch.is_exact && !config_.has_fair_shares,
-                               .max_unfinished = config_.max_unfinished});
+                               .max_unfinished = config_.max_unfinished,
+                               .retries = RetriesFor(fetch.session, /*suspects=*/false, now)});
   // No acknowledgement will store the new end if the read had only markers.
   if (deliveries.empty() && end_ != old_end) updates_.RequestUpdate();
   return deliveries;
@@ -160,12 +175,15 @@ void SharePartition::Acknowledge(RequestId request, SessionId session,
   Tick(now);
   if (!AreAscending(acknowledgements)) return updates_.Answer(request, kInvalidRequest);
   for (const Acknowledgement& each : acknowledgements) {
+    if (Holds(session, each)) continue;
+    RestoreLock(session, each, now);
     if (!Holds(session, each)) return updates_.Answer(request, kNotHeld);
   }
   bool needs_update = false;
   for (const Acknowledgement& each : acknowledgements) {
     for (const RecordRange& range : records_.Within(each.offsets)) Apply(each, range, now);
-    needs_update |= each.type != Type::kRenew;
+    sessions_.Acknowledged(session, each, now.mono);
+    needs_update |= each.type != Type::kRenew && each.type != Type::kRunAlone;
   }
   if (!needs_update) return updates_.Answer(request, kConfirmed);
   updates_.ConfirmAfterNextUpdate(request, now.mono);
@@ -174,7 +192,14 @@ void SharePartition::Acknowledge(RequestId request, SessionId session,
 std::optional<ProgressUpdate> SharePartition::TakeUpdate(Now now) {
   const std::optional<UpdateNumber> number = updates_.Start(now.mono);
   if (!number) return std::nullopt;
-  return ProgressUpdate{claim_, *number, end_, totals_, ExportChangedPages(records_, now)};
+  store_locks_at_ = MonotonicTime::Never();
+  Pages pages = ExportChangedPages(records_, now, config_.stores_locks);
+  return ProgressUpdate{claim_, *number, end_, totals_, std::move(pages)};
+}
+
+void SharePartition::StoreLocks() {
+  if (std::exchange(store_locks_at_, MonotonicTime::Never()) != MonotonicTime::Never())
+    updates_.RequestUpdate();
 }
 
 std::vector<SharePartition::DeadLetters> SharePartition::PendingDeadLetters(
@@ -184,8 +209,8 @@ std::vector<SharePartition::DeadLetters> SharePartition::PendingDeadLetters(
        range = records_.Find(Stage::kArchiving, range->offsets.end)) {
     // Until the decision is stored, the next leader could deliver the record again.
     if (!updates_.IsStored(range->state.stored_by)) continue;
-    letters.push_back(
-        {range->offsets.First(max_records), range->state.delivery_count, range->state.reason});
+    letters.push_back({range->offsets.First(max_records), range->state.delivery_count,
+                       range->state.reason, range->state.failures.error});
     max_records -= range->offsets.size();
   }
   return letters;
@@ -199,32 +224,39 @@ void SharePartition::DeadLettersCommitted(OffsetRange offsets) {
 
 void SharePartition::Tick(Now now) {
   updates_.Tick(now.mono);
+  if (now.mono >= store_locks_at_) StoreLocks();
   for (auto due = records_.NextDue(); due && due->state.deadline <= now.mono;
        due = records_.NextDue()) {
     if (due->state.stage == Stage::kLocked) {
-      FailDelivery(*due, Duration(), now);
+      LoseLock(*due, now);
     } else {
-      MakeAvailable(due->offsets, due->state.delivery_count);
+      due->state.stage = Stage::kAvailable;
+      due->state.deadline = MonotonicTime::Never();
+      SetUnlocked(due->offsets, due->state);
     }
   }
 }
 
 MonotonicTime SharePartition::NextDeadline() const {
   const auto due = records_.NextDue();
-  return std::min(updates_.NextDeadline(), due ? due->state.deadline : MonotonicTime::Never());
+  return std::min({updates_.NextDeadline(), store_locks_at_,
+                   due ? due->state.deadline : MonotonicTime::Never()});
 }
 
 SharePartition::Counts SharePartition::counts() const {
-  return {.waiting = OffsetRange{end_.offset, readable_.end}.size() +
-                     records_.Count(Stage::kAvailable) + records_.Count(Stage::kLastAttempt),
-          .locked = records_.Count(Stage::kLocked),
-          .delayed = records_.Count(Stage::kDelayed),
-          .archiving = records_.Count(Stage::kArchiving)};
+  return {
+      .waiting = OffsetRange{end_.offset, readable_.end}.size() + records_.Count(Stage::kAvailable),
+      .locked = records_.Count(Stage::kLocked),
+      .delayed = records_.Count(Stage::kDelayed),
+      .archiving = records_.Count(Stage::kArchiving)};
 }
 
 int64_t SharePartition::Allowance(const Fetch& fetch, Now now) const {
-  const auto found = sessions_.find(fetch.session);
-  if (found == sessions_.end() || !updates_.IsStored(found->second.first_update)) return 0;
+  const SessionTable::Session* session = sessions_.Find(fetch.session);
+  if (session == nullptr || !updates_.IsStored(session->first_update) ||
+      now.mono < session->paused_until)
+    return 0;
+  if (!session->suspect.empty() && Holds(fetch.session, {session->suspect})) return 0;
   // Without the coordinator, members would do more and more work that they may have to repeat.
   if (updates_.IsStalled(now.mono)) return 0;
   const int64_t limit =
@@ -238,26 +270,10 @@ int64_t SharePartition::Allowance(const Fetch& fetch, Now now) const {
        EqualPart(config_.max_locks, sessions_.size()) - records_.CountHeldBy(fetch.session)});
 }
 
-std::optional<Offset> SharePartition::FirstReadable(Stage stage) const {
-  const auto range = records_.Find(stage);
-  // The high watermark of a new leader may still be below a record that was delivered.
-  if (!range || range->offsets.begin >= readable_.end) return std::nullopt;
-  return range->offsets.begin;
-}
-
-std::optional<Offset> SharePartition::NextOrdinaryRead() const {
-  if (const auto retry = FirstReadable(Stage::kAvailable)) return retry;
-  if (end_.offset >= readable_.end || records_.size() >= config_.max_unfinished)
-    return std::nullopt;
-  return end_.offset;
-}
-
-// A record that crashes its member fails all records that the member holds. A session holds only
-// one last attempt, so a crash archives at most one record. Other records get every second fetch.
-bool SharePartition::MayGetLastAttempt(SessionId session) const {
-  const Session& state = sessions_.at(session);
-  if (state.previous_fetch_was_last_attempt && NextOrdinaryRead()) return false;
-  return state.last_attempt.empty() || !Holds(session, {state.last_attempt});
+RetryFilter SharePartition::RetriesFor(SessionId session, bool suspects, Now now) const {
+  return [=, this](const RetryKind& kind) {
+    return kind.is_suspect == suspects && sessions_.MayGet(session, kind, now.mono);
+  };
 }
 
 bool SharePartition::Holds(SessionId session, const Acknowledgement& acknowledgement) const {
@@ -275,49 +291,67 @@ bool SharePartition::Holds(SessionId session, const Acknowledgement& acknowledge
 
 void SharePartition::Apply(const Acknowledgement& acknowledgement, RecordRange range, Now now) {
   CHECK(range.state.stage == Stage::kLocked);
-  const int32_t count = range.state.delivery_count;
   switch (acknowledgement.type) {
     case Type::kGap:
       return records_.Erase(range.offsets);
     case Type::kAccept:
       return Finish(range.offsets, totals_.accepted);
     case Type::kRelease:
-      return FailDelivery(range, RetryDelay(config_, acknowledgement, count), now);
     case Type::kReject:
-      return Archive(range, ArchiveReason::kRejected);
-    case Type::kRenew:
-      range.state.deadline = now.mono + config_.lock_duration;
-      return records_.Put(range.offsets, range.state);
     case Type::kReturn:
-      return MakeAvailable(range.offsets, count - 1);
+      return SetUnlocked(
+          range.offsets,
+          AfterAcknowledgement(config_, range.state, sessions_.Find(range.state.holder)->member.key,
+                               acknowledgement, now.mono));
+    case Type::kRunAlone:
+      if (std::exchange(range.state.runs_alone, true)) return;
+      [[fallthrough]];
+    case Type::kRenew:
+      range.state.deadline = now.mono + LockDuration(config_, range.state);
+      return records_.Put(range.offsets, range.state);
   }
 }
 
-void SharePartition::FailDelivery(const RecordRange& range, Duration delay, Now now) {
+void SharePartition::RestoreLock(SessionId session, const Acknowledgement& acknowledgement,
+                                 Now now) {
+  const SessionTable::Session* open = sessions_.Find(session);
+  if (open == nullptr || !open->member.is_worker || acknowledgement.delivery_count < 1 ||
+      acknowledgement.offsets.size() != 1)
+    return;
+  const int32_t count = *acknowledgement.delivery_count;
+  for (const auto& [offsets, state] : records_.Within(acknowledgement.offsets)) {
+    if (state.stage == Stage::kLocked || state.stage == Stage::kArchiving ||
+        state.worker != open->member.key)
+      continue;
+    // The lost delivery has counted only if the record ran alone.
+    if (state.delivery_count != count && state.delivery_count != count - 1) continue;
+    records_.Put(offsets, {.stage = Stage::kLocked,
+                           .delivery_count = count,
+                           .holder = session,
+                           .deadline = now.mono + config_.lock_duration,
+                           .failures = state.failures,
+                           .worker = state.worker,
+                           .runs_alone = state.delivery_count == count});
+    updates_.RequestUpdate();
+  }
+}
+
+void SharePartition::LoseLock(const RecordRange& range, Now now) {
   CHECK(range.state.stage == Stage::kLocked);
-  const int32_t count = range.state.delivery_count;
-  if (count >= config_.delivery_limit) return Archive(range, ArchiveReason::kDeliveryLimit);
   updates_.RequestUpdate();
-  if (delay <= Duration()) return MakeAvailable(range.offsets, count);
-  records_.Put(range.offsets,
-               {.stage = Stage::kDelayed, .delivery_count = count, .deadline = now.mono + delay});
-  DropDeleted(range.offsets);
+  SetUnlocked(range.offsets, AfterLostLock(config_, range.state,
+                                           sessions_.Find(range.state.holder)->member, now.mono));
 }
 
-void SharePartition::MakeAvailable(OffsetRange offsets, int32_t delivery_count) {
-  // Last attempts are slow, and one failure is common, for example when a member restarts. A record
-  // therefore gets this stage only after at least two failures.
-  const bool is_last = delivery_count >= std::max(2, config_.delivery_limit - 1);
-  records_.Put(offsets, {is_last ? Stage::kLastAttempt : Stage::kAvailable, delivery_count});
+void SharePartition::SetUnlocked(OffsetRange offsets, RecordState state) {
+  if (state.stage == Stage::kArchiving) {
+    if (!config_.has_dead_letters) return Finish(offsets, totals_.discarded);
+    state.stored_by = updates_.RequestUpdate();
+  }
+  state.is_last_attempt =
+      state.stage == Stage::kAvailable && state.delivery_count >= config_.delivery_limit - 1;
+  records_.Put(offsets, state);
   DropDeleted(offsets);
-}
-
-void SharePartition::Archive(const RecordRange& range, ArchiveReason reason) {
-  if (!config_.has_dead_letters) return Finish(range.offsets, totals_.discarded);
-  records_.Put(range.offsets, {.stage = Stage::kArchiving,
-                               .delivery_count = range.state.delivery_count,
-                               .reason = reason,
-                               .stored_by = updates_.RequestUpdate()});
 }
 
 void SharePartition::Finish(OffsetRange offsets, int64_t& total) {

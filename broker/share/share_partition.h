@@ -2,15 +2,16 @@
 #define CONCLAVE_BROKER_SHARE_SHARE_PARTITION_H_
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <span>
+#include <string>
 #include <vector>
 
 #include "broker/share/acknowledgement.h"
 #include "broker/share/progress.h"
 #include "broker/share/progress_update_queue.h"
 #include "broker/share/record_acquisition.h"
+#include "broker/share/session_table.h"
 #include "broker/share/share_config.h"
 #include "broker/share/types.h"
 #include "broker/share/unfinished_records.h"
@@ -30,6 +31,8 @@ class SharePartition {
     int64_t max_records = 0;
     // If false, the fetch may exceed `max_records` to reach the end of a batch (KIP-1206).
     bool is_exact = true;
+    // False if the response has other records already.
+    bool allows_suspect = true;
   };
 
   // A range of records that the driver must write to the topic for dead letters.
@@ -37,6 +40,7 @@ class SharePartition {
     OffsetRange offsets;
     int32_t delivery_count = 0;
     ArchiveReason reason = ArchiveReason::kNone;
+    std::string error = {};
   };
 
   // The numbers of records in each state. They may include offset gaps, for example from
@@ -51,8 +55,8 @@ class SharePartition {
   // `progress` is the stored state that the coordinator returned when this leader claimed it.
   SharePartition(const ShareConfig& config, const Progress& progress, Now now);
 
-  // Applies new settings. Existing record locks and retry delays keep their deadlines.
-  void SetConfig(const ShareConfig& config);
+  // Applies new settings. A shorter retry delay also applies to the records that wait already.
+  void SetConfig(const ShareConfig& config, Now now);
   // Reports the offsets that members may read. They end at the high watermark, or at the last
   // stable offset under read_committed. The records below `start` count as deleted, unless the
   // member that has locked them still acknowledges them.
@@ -64,9 +68,8 @@ class SharePartition {
   // Adds a member's session. It gets records only after the coordinator has stored the next
   // progress update. That update fails if an operator has reset the group's offsets, so no member
   // reads from a stale position.
-  void OpenSession(SessionId session);
-  // Closes a session, and releases its locked records for immediate redelivery. Their deliveries
-  // count as failed.
+  void OpenSession(SessionId session, MemberInfo member);
+  // Closes a session, and treats its locked records as lost; see AfterLostLock().
   void CloseSession(SessionId session, Now now);
   // Releases the session's records that are not in `kept`, like CloseSession(), but leaves the
   // session open. `kept` must ascend. A member needs this after a reconnect, because it has missed
@@ -83,6 +86,7 @@ class SharePartition {
   // NextRead() again.
   std::vector<Delivery> Acquire(const Fetch& fetch, std::span<const LogBatch> read, Now now);
   // Applies all acknowledgements or none. TakeResults() returns exactly one result for `request`.
+  // A worker first gets back its lost locks, if no other member has got the records since.
   void Acknowledge(RequestId request, SessionId session,
                    std::span<const Acknowledgement> acknowledgements, Now now);
   std::vector<AcknowledgementResult> TakeResults() { return updates_.TakeResults(); }
@@ -93,6 +97,8 @@ class SharePartition {
   // Requests an empty progress update. The coordinator refuses it if this leader has lost the right
   // to store progress.
   void CheckClaim() { updates_.RequestUpdate(); }
+  // Requests an update if the stored progress lacks locks of workers. Call it before a planned end.
+  void StoreLocks();
   void UpdateStored(UpdateNumber number) { updates_.Stored(number); }
 
   // Returns at most `max_records` records that need a dead letter. Later calls return the same
@@ -112,31 +118,28 @@ class SharePartition {
   int64_t unfinished() const { return records_.size(); }
   ClaimId claim() const { return claim_; }
   Counts counts() const;
+  // Returns true if new records wait because too many others are unfinished.
+  bool is_full() const {
+    return end_.offset < readable_.end && records_.size() >= config_.max_unfinished;
+  }
+  // Returns the first locked range at or after `from`.
+  std::optional<RecordRange> FindLock(Offset from) const {
+    return records_.Find(Stage::kLocked, from);
+  }
   const Totals& totals() const { return totals_; }
 
  private:
-  struct Session {
-    UpdateNumber first_update;
-    // The offset of the session's latest delivery that was a final attempt under the delivery
-    // limit.
-    OffsetRange last_attempt = {};
-    bool previous_fetch_was_last_attempt = false;
-  };
-
   // Returns how many records the fetch may lock now; 0 or less if it must wait.
   int64_t Allowance(const Fetch& fetch, Now now) const;
-  // Returns the lowest readable offset whose record is in `stage`.
-  std::optional<Offset> FirstReadable(Stage stage) const;
-  // Returns the next offset to read for delivery to any session. Ignores records that have only one
-  // delivery attempt left.
-  std::optional<Offset> NextOrdinaryRead() const;
-  bool MayGetLastAttempt(SessionId session) const;
+  // Selects either the suspects or the other retries that the session may get.
+  RetryFilter RetriesFor(SessionId session, bool suspects, Now now) const;
   std::vector<RecordRange> HeldBy(SessionId session) const;
   bool Holds(SessionId session, const Acknowledgement& acknowledgement) const;
   void Apply(const Acknowledgement& acknowledgement, RecordRange range, Now now);
-  void FailDelivery(const RecordRange& range, Duration delay, Now now);
-  void MakeAvailable(OffsetRange offsets, int32_t delivery_count);
-  void Archive(const RecordRange& range, ArchiveReason reason);
+  void RestoreLock(SessionId session, const Acknowledgement& acknowledgement, Now now);
+  void LoseLock(const RecordRange& range, Now now);
+  // Gives records a state without a lock. Finishes them instead if they are discarded or deleted.
+  void SetUnlocked(OffsetRange offsets, RecordState state);
   // Removes the records, and adds their number to `total`.
   void Finish(OffsetRange offsets, int64_t& total);
   // Cancels the redelivery of the records in `offsets` that are below the log start offset.
@@ -150,7 +153,9 @@ class SharePartition {
   UnfinishedRecords records_;
   ProgressUpdateQueue updates_;
   OffsetRange readable_;
-  std::map<SessionId, Session> sessions_;
+  SessionTable sessions_;
+  // The time by which an update must store the new locks of workers.
+  MonotonicTime store_locks_at_ = MonotonicTime::Never();
 };
 
 }  // namespace conclave::share

@@ -22,7 +22,8 @@ class SharePartitionTest : public ::testing::Test {
     ASSERT_TRUE(ClaimProgress(progress_, LeaderEpoch(), progress_.claim + 1));
     partition_.emplace(config, progress_, now_);
     partition_->SetReadable({}, log_.end);
-    for (const uint64_t session : {1, 2}) partition_->OpenSession(SessionId(session));
+    for (const uint32_t session : {1, 2})
+      partition_->OpenSession(SessionId(session), {MemberKey(10 + session), has_workers_});
     Store();
   }
 
@@ -51,6 +52,7 @@ class SharePartitionTest : public ::testing::Test {
     EXPECT_EQ(Send(session, {{Offsets(begin, end), type}}), kConfirmed);
   }
 
+  bool has_workers_ = false;
   Now now_;
   OffsetRange log_;
   Progress progress_;
@@ -106,8 +108,9 @@ TEST_F(SharePartitionTest, TheRetryDelayDoublesUpToItsLimitAndSurvivesANewLeader
     EXPECT_EQ(Get(1, 1), "waits");
     now_ = AtMs(retry_ms);
   }
-  EXPECT_EQ(Get(1, 1), "0-0x5");
-  Confirm(1, 0, 1, kRelease);
+  EXPECT_EQ(Get(1, 1), "waits");
+  EXPECT_EQ(Get(2, 1), "0-0x5");
+  Confirm(2, 0, 1, kRelease);
   EXPECT_EQ(progress_.totals.discarded, 1);
 }
 
@@ -157,30 +160,46 @@ TEST_F(SharePartitionTest, FairSharesDivideTheLocksAndTheWaitingRecords) {
   EXPECT_EQ(Get(1, 100), "0-1x1");
 }
 
-TEST_F(SharePartitionTest, ASessionGetsOneLastAttemptAtATimeButAlsoNewRecords) {
-  Lead({.delivery_limit = 3}, 5);
-  for (int i = 0; i < 2; ++i) {
-    Get(1, 3);
-    Confirm(1, 0, 3, kRelease);
-  }
-  EXPECT_EQ(Get(1, 100), "0-0x3");
-  EXPECT_EQ(Get(1, 100), "3-4x1");
+TEST_F(SharePartitionTest, TheRecordsOfACrashComeOneByOne) {
+  has_workers_ = true;
+  Lead({.delivery_limit = 1}, 5);
+  Get(1, 3);
   partition_->CloseSession(SessionId(1), now_);
+  Store();
+  Lead({.delivery_limit = 1}, 5);
+  EXPECT_EQ(Get(1, 100), "0-0x1");
+  EXPECT_EQ(Get(1, 100), "waits");
+  EXPECT_EQ(Get(2, 100), "1-1x1");
+  Confirm(1, 0, 1, kRunAlone);
+  for (const uint64_t session : {1, 2}) partition_->CloseSession(SessionId(session), now_);
   EXPECT_EQ(partition_->totals().discarded, 1);
-  EXPECT_EQ(Get(2, 100), "1-1x3");
+  EXPECT_EQ(partition_->start_offset(), Offset(1));
 }
 
-TEST_F(SharePartitionTest, ALowerLimitCausesLastAttemptsWhichAlternateWithOtherRecords) {
-  Lead({}, 10);
-  for (int i = 0; i < 2; ++i) {
-    Get(1, 3);
-    Confirm(1, 0, 3, kRelease);
-  }
-  partition_->SetConfig({.delivery_limit = 3});
-  EXPECT_EQ(Get(1, 2), "0-0x3");
-  Confirm(1, 0, 1, kAccept);
-  EXPECT_EQ(Get(1, 2), "3-4x1");
-  EXPECT_EQ(Get(1, 2), "1-1x3");
+TEST_F(SharePartitionTest, OnlyItsWorkerGetsALockBackFromANewLeader) {
+  has_workers_ = true;
+  Lead({}, 2);
+  Get(1, 2);
+  partition_->Tick(now_ = AtMs(100));
+  Store();
+  Lead({}, 2);
+  EXPECT_EQ(Get(2, 2), "waits");
+  EXPECT_EQ(Send(2, {{Offsets(0, 1), kAccept, 1}}), kNotHeld);
+  EXPECT_EQ(Send(1, {{Offsets(0, 1), kRenew, 1}}), kConfirmed);
+  now_ = AtMs(3100);
+  EXPECT_EQ(Get(2, 2), "1-1x1");
+  EXPECT_EQ(Send(1, {{Offsets(1, 2), kAccept, 1}}), kNotHeld);
+  now_ = AtMs(100'000);
+  EXPECT_EQ(Send(1, {{Offsets(0, 1), kAccept, 1}}), kConfirmed);
+}
+
+TEST_F(SharePartitionTest, NewSettingsApplyToDelayedRecordsWhoseLastAttemptsRunTogether) {
+  Lead({.retry_delay = Duration::Seconds(60)}, 3);
+  Get(1, 3);
+  Confirm(1, 0, 3, kRelease);
+  partition_->SetConfig({.delivery_limit = 2}, now_);
+  EXPECT_EQ(Get(1, 9), "waits");
+  EXPECT_EQ(Get(2, 9), "0-2x2");
 }
 
 TEST_F(SharePartitionTest, DeliversNothingWithoutCreditOrBeyondTheHighWatermark) {
@@ -227,7 +246,7 @@ TEST_F(SharePartitionTest, DeliversTheRecordsThatReplaceTruncatedOnes) {
 
 TEST_F(SharePartitionTest, DeliveriesPauseWhileTheCoordinatorDoesNotAnswer) {
   Lead({}, 10);
-  partition_->OpenSession(SessionId(3));
+  partition_->OpenSession(SessionId(3), {MemberKey(13)});
   const auto update = partition_->TakeUpdate(now_);
   EXPECT_EQ(Get(3, 1), "waits");
   EXPECT_EQ(Get(1, 1), "0-0x1");

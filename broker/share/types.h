@@ -2,7 +2,9 @@
 #define CONCLAVE_BROKER_SHARE_TYPES_H_
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
+#include <string>
 
 #include "broker/coordinator/types.h"
 #include "common/base/types/ids.h"
@@ -15,6 +17,35 @@ using coordinator::RequestId;
 
 // Identifies the share session of one member at the leader. The driver never uses an id again.
 using SessionId = StrongInt<struct ShareSessionIdTag, uint64_t>;
+
+// A hash of a member's user and id. Unlike a SessionId, it stays the same at the next leader.
+using MemberKey = StrongInt<struct ShareMemberKeyTag, uint32_t>;
+inline constexpr MemberKey kNoMember{0};
+inline constexpr MemberKey kSeveralMembers{1};
+
+// The member behind a session.
+struct MemberInfo {
+  MemberKey key;
+  // See v1::ShareSessionOptions.is_worker.
+  bool is_worker = false;
+};
+
+inline constexpr size_t kMaxErrorBytes = 300;
+
+// How the earlier deliveries of a record have failed.
+struct Failures {
+  // A record with crashes is a suspect: it may have caused them, so it must run alone.
+  bool is_suspect() const { return crashes > 0; }
+
+  // How often a member has lost the record's lock since the last release.
+  int32_t crashes = 0;
+  // The member at which all deliveries have failed, or kSeveralMembers.
+  MemberKey member = kNoMember;
+  // The last error. It is kept only while the record waits for its dead letter.
+  std::string error = {};
+
+  friend bool operator==(const Failures&, const Failures&) = default;
+};
 
 // The offsets from `begin` to `end`, without `end`.
 struct OffsetRange {

@@ -11,11 +11,16 @@ namespace {
 // A record that waits for its dead letter can only be finished. Only a locked record can fail.
 bool MayChange(const RecordState& from, const RecordState& to) {
   if (from.stage == Stage::kLocked) return to.stage != Stage::kLocked || to.holder == from.holder;
-  if (from.stage == Stage::kArchiving || to.stage == Stage::kArchiving ||
-      to.stage == Stage::kDelayed)
-    return false;
+  if (from.stage == Stage::kArchiving || to.stage == Stage::kArchiving) return false;
+  if (to.stage == Stage::kDelayed && from.stage != Stage::kDelayed) return false;
   if (to.stage != Stage::kLocked) return to.delivery_count == from.delivery_count;
+  if (from.worker != kNoMember && from.worker == to.worker) return true;
   return from.stage != Stage::kDelayed && to.delivery_count == from.delivery_count + 1;
+}
+
+RetryKind KindOf(const RecordState& state) {
+  return {state.failures.is_suspect(),
+          state.is_last_attempt ? std::optional(state.failures.member) : std::nullopt};
 }
 
 }  // namespace
@@ -63,6 +68,19 @@ std::optional<RecordRange> UnfinishedRecords::Find(Stage stage, Offset from) con
   return range;
 }
 
+std::optional<RecordRange> UnfinishedRecords::FindRetry(const RetryFilter& filter,
+                                                        Offset from) const {
+  std::optional<Offset> first;
+  for (const auto& [kind, ends] : available_) {
+    const auto end = ends.upper_bound(from);
+    if (end != ends.end() && (!first || *end < *first) && filter(kind)) first = *end;
+  }
+  if (!first) return std::nullopt;
+  RecordRange range = ranges_.at(*first);
+  range.offsets.begin = std::max(range.offsets.begin, from);
+  return range;
+}
+
 std::optional<RecordRange> UnfinishedRecords::NextDue() const {
   if (by_deadline_.empty()) return std::nullopt;
   return ranges_.at(by_deadline_.begin()->second);
@@ -89,6 +107,8 @@ void UnfinishedRecords::Insert(const RecordRange& range) {
   by_stage_.emplace(range.state.stage, range.offsets.end);
   if (range.state.deadline != MonotonicTime::Never())
     by_deadline_.emplace(range.state.deadline, range.offsets.end);
+  if (range.state.stage == Stage::kAvailable)
+    available_[KindOf(range.state)].insert(range.offsets.end);
   AddToCounts(range.state, range.offsets.size());
 }
 
@@ -97,6 +117,11 @@ RecordRange UnfinishedRecords::Remove(Ranges::const_iterator position) {
   ranges_.erase(position);
   by_stage_.erase({range.state.stage, range.offsets.end});
   by_deadline_.erase({range.state.deadline, range.offsets.end});
+  if (range.state.stage == Stage::kAvailable) {
+    const auto kind = available_.find(KindOf(range.state));
+    kind->second.erase(range.offsets.end);
+    if (kind->second.empty()) available_.erase(kind);
+  }
   AddToCounts(range.state, -range.offsets.size());
   return range;
 }

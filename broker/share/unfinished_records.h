@@ -2,6 +2,7 @@
 #define CONCLAVE_BROKER_SHARE_UNFINISHED_RECORDS_H_
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -18,11 +19,20 @@ namespace conclave::share {
 
 enum class Stage : uint8_t {
   kAvailable,
-  kLastAttempt,  // The record is available, and its next delivery is the last one.
   kLocked,
   kDelayed,
   kArchiving,  // The record must still be copied to the dead-letter topic.
 };
+
+// Decides which sessions may get an available record; see SessionTable::MayGet().
+struct RetryKind {
+  bool is_suspect = false;
+  // Only for a last attempt: the value of Failures::member.
+  std::optional<MemberKey> failed_by = std::nullopt;
+
+  friend auto operator<=>(const RetryKind&, const RetryKind&) = default;
+};
+using RetryFilter = std::function<bool(const RetryKind&)>;
 
 struct RecordState {
   Stage stage = Stage::kAvailable;
@@ -35,6 +45,13 @@ struct RecordState {
   // the reason.
   ArchiveReason reason = ArchiveReason::kNone;
   UpdateNumber stored_by = {};
+  Failures failures = {};
+  // The worker that has the lock, or that has lost it and may get it back.
+  MemberKey worker = kNoMember;
+  // Used in kLocked: the holder runs no other record, so a crash is this record's failure.
+  bool runs_alone = false;
+  // Used in kAvailable: the next delivery is the last one.
+  bool is_last_attempt = false;
 
   friend bool operator==(const RecordState&, const RecordState&) = default;
 };
@@ -58,6 +75,8 @@ class UnfinishedRecords {
   std::vector<RecordRange> Within(OffsetRange offsets) const;
   // Returns the first range of records that is in `stage`, at or after offset `from`.
   std::optional<RecordRange> Find(Stage stage, Offset from = Offset()) const;
+  // Returns the first available range at or after `from` that `filter` accepts.
+  std::optional<RecordRange> FindRetry(const RetryFilter& filter, Offset from = Offset()) const;
   // Returns the records with the earliest deadline; nullopt if no record has one.
   std::optional<RecordRange> NextDue() const;
   std::optional<Offset> first_offset() const;
@@ -78,11 +97,12 @@ class UnfinishedRecords {
   void AddToCounts(const RecordState& state, int64_t records);
   void MarkChanged(OffsetRange offsets);
 
-  // The record ranges, and two indexes of them. All three containers identify a range by its end
+  // The record ranges, and their indexes. All these containers identify a range by its end
   // offset.
   Ranges ranges_;
   std::set<std::pair<Stage, Offset>> by_stage_;
   std::set<std::pair<MonotonicTime, Offset>> by_deadline_;
+  std::map<RetryKind, std::set<Offset>> available_;
   int64_t size_ = 0;
   std::map<Stage, int64_t> stage_counts_;
   std::map<SessionId, int64_t> held_counts_;

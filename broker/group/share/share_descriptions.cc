@@ -114,8 +114,12 @@ v1::DescribeShareOffsetsResponse DescribeStoredProgress(
   PartitionSet selected = SelectSharePartitions(topics, request, response);
   const ShareGroup* group = image.FindShareGroup(request.group());
   if (group != nullptr && request.topics().empty()) {
-    for (const auto& [id, stored] : group->partitions) {
-      if (topics.Find(id.topic) != nullptr) selected.insert(id);
+    for (const TopicId topic : StartedTopics(*group)) {
+      for (int32_t i = 0; topics.Find(topic) != nullptr && i < topics.Find(topic)->partitions;
+           ++i) {
+        if (ProgressOrStart(*group, {topic, PartitionIndex(i)}) != nullptr)
+          selected.insert({topic, PartitionIndex(i)});
+      }
     }
   }
   for (const PartitionId& id : selected) {
@@ -124,11 +128,11 @@ v1::DescribeShareOffsetsResponse DescribeStoredProgress(
     out.set_topic_id(id.topic.ToBytes());
     out.set_partition(id.index.value());
     out.set_leader_epoch(-1);
-    const SharePartitionState* stored = image.FindProgress(request.group(), id);
+    const share::Progress* stored = group == nullptr ? nullptr : ProgressOrStart(*group, id);
     if (stored == nullptr) continue;
-    out.set_start_offset(stored->progress().start_offset().value());
-    out.set_leader_epoch(stored->progress().leader_epoch.value());
-    *out.mutable_totals() = share::ToProto(stored->progress().totals);
+    out.set_start_offset(stored->start_offset().value());
+    out.set_leader_epoch(stored->leader_epoch.value());
+    *out.mutable_totals() = share::ToProto(stored->totals);
   }
   return response;
 }
@@ -157,6 +161,23 @@ void CountStoredRecords(const share::Progress& progress, share::OffsetRange read
   out.set_delayed(delayed);
   out.set_archiving(archiving);
   *out.mutable_totals() = share::ToProto(totals);
+}
+
+const share::Progress* ProgressOrStart(const ShareGroup& group, const PartitionId& id) {
+  static const auto* const kStart = new share::Progress();
+  if (const auto own = group.partitions.find(id); own != group.partitions.end())
+    return &own->second.progress();
+  const auto other = group.partitions.lower_bound({id.topic, PartitionIndex(0)});
+  if (other == group.partitions.end() || other->first.topic != id.topic) return nullptr;
+  // A link stores 0, because it does not know where the group has started.
+  const int32_t initial = other->second.origin().initial_partitions;
+  return initial > 0 && id.index.value() >= initial ? kStart : nullptr;
+}
+
+std::set<TopicId> StartedTopics(const ShareGroup& group) {
+  std::set<TopicId> topics;
+  for (const auto& [id, stored] : group.partitions) topics.insert(id.topic);
+  return topics;
 }
 
 }  // namespace conclave::group

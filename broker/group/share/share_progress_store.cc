@@ -9,6 +9,7 @@
 #include "absl/status/status.h"
 #include "broker/group/share/progress_writes.h"
 #include "broker/group/share/share_checks.h"
+#include "broker/group/share/share_descriptions.h"
 #include "broker/group/share/share_partition_state.h"
 #include "broker/group/share/share_records.h"
 #include "broker/group/share/truncated_progress.h"
@@ -96,6 +97,10 @@ absl::StatusOr<v1::ClaimShareProgressResponse> ShareProgressStore::TryClaim(
   }
   share::Progress head =
       stored != nullptr ? stored->Head() : share::Progress{.end = share::FromProto(claim.start())};
+  // The records of a new partition that retention has deleted count as deleted unread.
+  if (const auto* start = ProgressOrStart(*writer.image().FindShareGroup(group), id);
+      start != nullptr && start->end.offset < head.end.offset)
+    head.end = start->end;
   if (!HasPossibleNumbers(head)) return MalformedProgress(group, id);
   const share::ClaimId claim_id(std::max<uint64_t>(random_.Next(), 1));
   if (!share::ClaimProgress(head, LeaderEpoch(claim.leader_epoch()), claim_id)) {

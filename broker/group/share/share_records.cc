@@ -70,8 +70,10 @@ absl::Status ApplyProgressPage(int32_t slot, std::optional<std::string_view> byt
     return absl::OkStatus();
   }
   ASSIGN_OR_RETURN(const auto value, ParseValue(*bytes, RecordValue::kSharePage));
-  if (value.share_page().ranges().empty()) return DamagedRecord("a page of a share group is empty");
-  stored.SetPage(slot, value.share_page().number(), share::FromProto(value.share_page()));
+  auto ranges = share::FromProto(value.share_page());
+  if (ranges.empty() || ranges.front().offsets.empty())
+    return DamagedRecord("a page of a share group is empty");
+  stored.SetPage(slot, value.share_page().number(), std::move(ranges));
   return absl::OkStatus();
 }
 

@@ -71,7 +71,9 @@ KafkaConnection::~KafkaConnection() {
 }
 
 MonotonicTime KafkaConnection::idle_since() const {
-  return running_.empty() && !throttle_timer_ ? last_request_ended_ : MonotonicTime::Never();
+  return running_.empty() && !throttle_timer_
+             ? std::max(last_request_ended_, state_.share_locks_end)
+             : MonotonicTime::Never();
 }
 
 std::string KafkaConnection::DescribeClient() const {

@@ -49,6 +49,8 @@ struct ConnectionState {
   // The connection's share session (KIP-932); nullptr before the first request of a share group.
   std::shared_ptr<ConnectionShareSession> share_session;
   size_t share_session_bytes = 0;
+  // Until this time, the share session may hold locks, which would end with the connection.
+  MonotonicTime share_locks_end;
   ProducerSequenceGuard first_batches;
   ProduceErrorTracker refused_batches;
   ProducedPartitionSet used_partitions;

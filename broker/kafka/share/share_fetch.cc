@@ -19,6 +19,7 @@
 #include "common/base/error/error.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/strong_int.h"
+#include "common/base/types/time.h"
 #include "common/data/metadata/partition.h"
 #include "common/network/rpc/share_methods.h"
 #include "common/network/rpc/share_payloads.h"
@@ -263,6 +264,11 @@ Future<typename Request::Response> HandleShareRequest(Request request, KafkaExch
   if (epoch == ConnectionShareSession::kClosingEpoch) session.Close();
   response.throttle_time_ms =
       exchange.ThrottleMilliseconds(is_poll ? ApiKey::kShareFetch : ApiKey::kShareAcknowledge);
+  if (!answers->message.deliveries().empty() || !acknowledged.empty()) {
+    exchange.connection().share_locks_end =
+        exchange.environment().executor.clock().Now() +
+        Duration::Milliseconds(answers->message.lock_duration_ms());
+  }
   response.acquisition_lock_timeout_ms = answers->message.lock_duration_ms();
   AddOutcomes(*answers, acknowledged, is_poll, outcomes);
   for (auto& [id, outcome] : outcomes) AddSharePartition(id, outcome, exchange, response);

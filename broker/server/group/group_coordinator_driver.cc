@@ -9,6 +9,7 @@
 #include "broker/group/runtime_types.h"
 #include "broker/group/topic_view.h"
 #include "common/base/types/ids.h"
+#include "common/data/config/topic_config.h"
 #include "common/data/metadata/image.h"
 #include "common/data/metadata/partition.h"
 #include "common/data/metadata/topic.h"
@@ -32,6 +33,10 @@ GroupCoordinatorDriver::GroupCoordinatorDriver(std::unique_ptr<Leadership> leade
   coordinator_.part<group::TopicView>().SetIsDeleted([&image](TopicId topic_id) {
     const Topic* topic = image.FindTopicIncludingDeleted(topic_id);
     return topic != nullptr && topic->deletion.has_value();
+  });
+  coordinator_.part<group::TopicView>().SetHasDeadLetters([&image](TopicId topic_id) {
+    const Topic* topic = image.FindTopicIncludingDeleted(topic_id);
+    return topic != nullptr && AcceptsDeadLetters(topic->configs);
   });
   coordinator_.part<group::TopicView>().SetLinks(image.links());
   coordinator_.part<group::TopicView>().SetRestoredEnds(

@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "broker/group/group_positions.h"
 #include "broker/group/partition_protos.h"
+#include "broker/group/share/share_descriptions.h"
 #include "broker/server/group/client_names.h"
 #include "broker/server/group/group_permissions.h"
 #include "broker/server/services/partition_lookup.h"
@@ -302,8 +303,8 @@ absl::StatusOr<GroupCoordinatorDriver*> GroupService::DriverOf(const std::string
 
 const share::Progress* GroupService::FindProgress(const std::string& group, const PartitionId& id) {
   const auto driver = DriverOf(group);
-  const auto* stored = driver.ok() ? (*driver)->groups().FindProgress(group, id) : nullptr;
-  return stored == nullptr ? nullptr : &stored->progress();
+  const auto* stored = driver.ok() ? (*driver)->groups().FindShareGroup(group) : nullptr;
+  return stored == nullptr ? nullptr : group::ProgressOrStart(*stored, id);
 }
 
 void GroupService::AbortTransaction(const std::string& group, ProducerId producer, int32_t number) {

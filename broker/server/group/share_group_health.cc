@@ -11,6 +11,8 @@ namespace {
 constexpr size_t kMaxShareFindings = 5;
 constexpr Duration kLossWarningTime = Duration::Seconds(3600);
 
+constexpr Duration kStuckTime = Duration::Seconds(120);
+
 using FindingsByGroup = std::map<std::string, v1::HealthFinding>;
 
 v1::HealthFinding DeadLettersFail(const ShareStatus& status) {
@@ -64,6 +66,26 @@ void AddToFinding(const ShareStatus& status, v1::HealthFinding (*create)(const S
   topics.rbegin()->add_partitions(status.partition.partition());
 }
 
+v1::HealthFinding GroupIsStuck(const ShareStatus& status) {
+  v1::HealthFinding finding;
+  finding.set_problem(v1::HEALTH_PROBLEM_SHARE_GROUP_STUCK);
+  finding.set_is_warning(true);
+  finding.set_what(
+      absl::StrCat("share group ", Printable(status.group), " does not start its waiting records"));
+  if (status.partition.is_full()) {
+    finding.set_cause("too many records wait for a retry or for a dead letter");
+    finding.set_next_step(
+        "Repair what makes the jobs fail. To retry them sooner, lower share.retry.backoff.ms of "
+        "the group; or raise share.partition.max.unfinished.records");
+  } else {
+    finding.set_cause(status.has_members ? "its members have taken no record for two minutes"
+                                         : "it has no worker");
+    finding.set_next_step(
+        "Start a worker, or read the logs of the workers. If nobody needs the group, delete it");
+  }
+  return finding;
+}
+
 }  // namespace
 
 void ShareGroupHealth::Total::Set(int64_t next, MonotonicTime now) {
@@ -84,12 +106,15 @@ void ShareGroupHealth::Update(const std::vector<ShareStatus>& statuses, Monotoni
   for (auto& [key, losses] : earlier) {
     if (std::exchange(losses.is_new, false)) losses_[key] = losses;
   }
+  UpdateIdleGroups(statuses, now);
+  FindingsByGroup stuck;
   FindingsByGroup failing;
   FindingsByGroup losing;
   FindingsByGroup discarding;
   for (const ShareStatus& status : statuses) {
     if (!status.partition.dead_letter_problem().empty())
       AddToFinding(status, DeadLettersFail, failing);
+    if (IsStuck(status, now)) AddToFinding(status, GroupIsStuck, stuck);
     const std::pair key(status.group, PartitionIdIn(status.partition));
     const auto known = earlier.find(key);
     Losses& losses = losses_[key] = known == earlier.end()
@@ -103,9 +128,40 @@ void ShareGroupHealth::Update(const std::vector<ShareStatus>& statuses, Monotoni
     if (losses.discarded.HasGrownRecently(now)) AddToFinding(status, RecordsDiscarded, discarding);
   }
   findings_.clear();
-  for (FindingsByGroup* findings : {&failing, &losing, &discarding}) {
+  for (FindingsByGroup* findings : {&failing, &losing, &discarding, &stuck}) {
     for (auto& [name, finding] : *findings) findings_.push_back(std::move(finding));
   }
+}
+
+void ShareGroupHealth::UpdateIdleGroups(const std::vector<ShareStatus>& statuses,
+                                        MonotonicTime now) {
+  const auto earlier = std::exchange(idle_, {});
+  std::map<std::string, int64_t> handled;
+  for (const ShareStatus& status : statuses) {
+    const v1::ShareTotals& totals = status.partition.totals();
+    // Only a change of the sum matters, and the remainders keep it from overflowing.
+    for (const int64_t count :
+         {totals.accepted(), totals.dead_letters(), totals.discarded(), status.partition.delayed()})
+      handled[status.group] += count % INT32_MAX;
+    if (status.partition.waiting() > 0) idle_[status.group];
+  }
+  for (const ShareStatus& status : statuses) {
+    if (status.partition.locked() > 0) idle_.erase(status.group);
+  }
+  for (auto& [group, state] : idle_) {
+    const auto known = earlier.find(group);
+    state = known != earlier.end() && known->second.first == handled[group]
+                ? known->second
+                : std::pair(handled[group], now);
+  }
+}
+
+bool ShareGroupHealth::IsStuck(const ShareStatus& status, MonotonicTime now) const {
+  const v1::SharePartitionDescription& partition = status.partition;
+  if (partition.is_full() && partition.delayed() + partition.archiving() > partition.locked())
+    return true;
+  const auto idle = idle_.find(status.group);
+  return partition.waiting() > 0 && idle != idle_.end() && now >= idle->second.second + kStuckTime;
 }
 
 }  // namespace conclave::broker

@@ -16,9 +16,10 @@
 
 namespace conclave::broker {
 
-// Finds the problems of share groups in repeated surveys: dead letters that cannot be written, and
-// unfinished records that were deleted or discarded within the last hour. It remembers
-// only the partitions of the last survey, and the newly watched ones. Not thread-safe.
+// Finds the problems of share groups in repeated surveys: groups without progress, dead letters
+// that cannot be written, and unfinished records that were deleted or discarded within the last
+// hour. It remembers only the partitions of the last survey, and the newly watched ones. Not
+// thread-safe.
 class ShareGroupHealth {
  public:
   // Stores the initial counts of deleted and discarded records for a partition that Update() has
@@ -50,7 +51,13 @@ class ShareGroupHealth {
     bool is_new = false;
   };
 
+  void UpdateIdleGroups(const std::vector<ShareStatus>& statuses, MonotonicTime now);
+  bool IsStuck(const ShareStatus& status, MonotonicTime now) const;
+
   std::map<std::pair<std::string, PartitionId>, Losses> losses_;
+  // The number of finished and delayed records of each group that has waiting records and no locks,
+  // and since when that number is unchanged.
+  std::map<std::string, std::pair<int64_t, MonotonicTime>> idle_;
   std::vector<v1::HealthFinding> findings_;
 };
 

@@ -63,5 +63,24 @@ TEST(ShareGroupHealthTest, ReportsFailingDeadLettersOfAFewGroups) {
   EXPECT_TRUE(health.findings().empty());
 }
 
+TEST(ShareGroupHealthTest, NamesAGroupThatDoesNotStartItsRecords) {
+  ShareGroupHealth health;
+  ShareStatus status{"g", {}};
+  const auto findings = [&](int64_t seconds) {
+    health.Update({status}, MonotonicTime() + Duration::Seconds(seconds));
+    return health.findings().size();
+  };
+  status.partition.set_waiting(5);
+  EXPECT_EQ(findings(0), 0u);
+  EXPECT_EQ(findings(120), 1u);
+  status.partition.mutable_totals()->set_accepted(1);
+  EXPECT_EQ(findings(130), 0u);
+  status.partition.set_locked(1);
+  EXPECT_EQ(findings(900), 0u);
+  status.partition.set_delayed(99);
+  status.partition.set_is_full(true);
+  EXPECT_EQ(findings(910), 1u);
+}
+
 }  // namespace
 }  // namespace conclave::broker

@@ -1,6 +1,11 @@
 #include "broker/server/group/share_group_monitor.h"
 
+#include <algorithm>
+#include <cstdint>
+
+#include "broker/group/share/share_descriptions.h"
 #include "broker/group/share/share_group.h"
+#include "common/base/types/ids.h"
 #include "common/base/types/time.h"
 #include "common/data/metadata/image.h"
 
@@ -9,19 +14,24 @@ namespace {
 
 constexpr Duration kShareHealthInterval = Duration::Seconds(10);
 constexpr size_t kMaxAgesOfResponse = 1000;
+constexpr int kMaxLocksOfResponse = 1000;
 
 void AddStoredStatuses(const std::string& name, const group::ShareGroup& group,
                        const MetadataImage& metadata, std::vector<ShareStatus>& statuses) {
-  for (const auto& [id, stored] : group.partitions) {
-    const Topic* topic = metadata.FindTopicById(id.topic);
-    if (topic == nullptr) continue;
-    v1::SharePartitionDescription partition;
-    partition.set_topic(topic->name);
-    partition.set_topic_id(id.topic.ToBytes());
-    partition.set_partition(id.index.value());
-    partition.set_start_offset(stored.progress().start_offset().value());
-    statuses.push_back({name, std::move(partition), stored.progress().totals.deleted,
-                        stored.progress().totals.discarded});
+  for (const TopicId topic_id : group::StartedTopics(group)) {
+    const Topic* topic = metadata.FindTopicById(topic_id);
+    for (int32_t i = 0; topic != nullptr && i < std::ssize(topic->partitions); ++i) {
+      const PartitionId id{topic_id, PartitionIndex(i)};
+      const share::Progress* stored = group::ProgressOrStart(group, id);
+      if (stored == nullptr) continue;
+      v1::SharePartitionDescription partition;
+      partition.set_topic(topic->name);
+      partition.set_topic_id(id.topic.ToBytes());
+      partition.set_partition(id.index.value());
+      partition.set_start_offset(stored->start_offset().value());
+      statuses.push_back({name, std::move(partition), stored->totals.deleted,
+                          stored->totals.discarded, /*has_members=*/!group.members.empty()});
+    }
   }
 }
 
@@ -34,6 +44,8 @@ void ShareGroupMonitor::Complete(const std::string& group,
   for (const auto& partition : stored.partitions())
     statuses.push_back(
         {group, partition, partition.totals().deleted(), partition.totals().discarded()});
+  for (ShareStatus& status : statuses)
+    status.max_locks = std::max(1, kMaxLocksOfResponse / stored.partitions_size());
   SurveyShares(peers_, find_, std::move(statuses), kMaxAgesOfResponse,
                [done = std::move(done)](std::vector<ShareStatus> completed) {
                  v1::DescribeShareOffsetsResponse response;

@@ -16,6 +16,9 @@ struct ShareStatus {
   // leader.
   int64_t stored_deleted = 0;
   int64_t stored_discarded = 0;
+  bool has_members = false;
+  // The number of locks that the leader should list.
+  int max_locks = 0;
 
   int64_t Unfinished() const {
     return partition.waiting() + partition.locked() + partition.delayed() + partition.archiving();

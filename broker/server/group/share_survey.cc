@@ -109,6 +109,7 @@ class ShareSurvey : public std::enable_shared_from_this<ShareSurvey> {
       asked.set_topic_id(status.partition.topic_id());
       asked.set_partition(status.partition.partition());
       asked.set_group(status.group);
+      request.set_max_locks(status.max_locks);
       if (const share::Progress* progress = ProgressOf(status))
         asked.set_claim(progress->claim.value());
     }

@@ -6,10 +6,12 @@
 #include <utility>
 #include <vector>
 
+#include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/share/share_partition.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/strong_int.h"
+#include "common/base/types/time.h"
 #include "common/data/metadata/partition.h"
 #include "common/data/record/batch_header.h"
 #include "conclave/v1/produce.pb.h"
@@ -26,22 +28,27 @@ class DeadLetterBatch {
     PartitionIndex partition;
   };
 
-  // `max_bytes` is the setting max.message.bytes of the topic for dead letters.
-  DeadLetterBatch(Origin origin, int64_t max_bytes)
-      : origin_(std::move(origin)), max_bytes_(max_bytes) {}
+  // `target` is the topic for dead letters, and `max_bytes` is its setting max.message.bytes.
+  DeadLetterBatch(Origin origin, std::string target, int64_t max_bytes, WallTime now)
+      : origin_(std::move(origin)), target_(std::move(target)), max_bytes_(max_bytes), now_(now) {}
 
   // Adds the dead letter for one offset of `letters`. If `original` is an error, the dead letter
   // contains the error message instead of the record's contents. Returns false if the batch is
-  // full.
-  bool Add(const share::SharePartition::DeadLetters& letters, Offset offset,
-           absl::StatusOr<const v1::Record*> original);
+  // full, and an error if this topic can never take the dead letter.
+  absl::StatusOr<bool> Add(const share::SharePartition::DeadLetters& letters, Offset offset,
+                           absl::StatusOr<const v1::Record*> original);
 
   const std::vector<Offset>& offsets() const { return offsets_; }
   v1::ProduceRequest TakeRequest(const PartitionId& target);
 
  private:
+  // Makes `letter` the only record of a compressed batch.
+  absl::Status Compress(v1::Record letter);
+
   const Origin origin_;
+  const std::string target_;
   const int64_t max_bytes_;
+  const WallTime now_;
   int64_t bytes_ = kBatchHeaderBytes;
   std::vector<Offset> offsets_;
   v1::ProducePartition batch_;

@@ -1,5 +1,7 @@
 #include "broker/server/share/dead_letter_batch.h"
 
+#include "common/base/error/error.h"
+#include "common/base/random/random.h"
 #include "common/data/record/dead_letter_headers.h"
 #include "common/data/record/record_conversion.h"
 #include "gmock/gmock.h"
@@ -7,24 +9,38 @@
 namespace conclave::broker {
 namespace {
 
-TEST(DeadLetterBatchTest, ReplacesForgedHeadersAndStaysWithinTheLimit) {
-  v1::Record small;
-  small.set_value(std::string(300, 'v'));
-  small.add_headers()->set_key(kDeadLetterTopicHeader);
-  small.add_headers()->set_key("own");
-  v1::Record large;
-  large.set_value(std::string(1000, 'v'));
-  DeadLetterBatch batch({"g", "t", PartitionIndex(2)}, 1100);
-  EXPECT_TRUE(batch.Add({}, Offset(7), &small));
-  EXPECT_TRUE(batch.Add({}, Offset(8), &large));
-  EXPECT_FALSE(batch.Add({}, Offset(9), &small));
-  const auto letters = batch.TakeRequest({}).partitions(0).records();
-  ASSERT_EQ(letters.size(), 2);
-  EXPECT_EQ(letters[0].headers(0).value(), "t");
-  EXPECT_EQ(letters[0].headers(6).key(), "own");
-  EXPECT_FALSE(letters[1].has_value());
-  EXPECT_EQ(letters[1].headers(6).key(), kDeadLetterNotCopiedHeader);
-  EXPECT_LE(BatchFromRecords(letters, {})->size(), 1100u);
+DeadLetterBatch BatchFrom(const std::string& topic, const std::string& target) {
+  return {{"g", topic, PartitionIndex(2)}, target, 1100, {}};
+}
+
+TEST(DeadLetterBatchTest, CompressesOrRefusesALargeRecordButNeverDropsItsContents) {
+  v1::Record noise;
+  for (Random random(1); noise.value().size() < 1100;)
+    noise.mutable_value()->push_back(static_cast<char>(random.Next()));
+  v1::Record text;
+  text.set_value(std::string(5000, 'v'));
+  DeadLetterBatch batch = BatchFrom("t", "dead");
+  EXPECT_EQ(ErrorCodeOf(batch.Add({}, Offset(7), &noise).status()), v1::MESSAGE_TOO_LARGE);
+  EXPECT_TRUE(batch.Add({}, Offset(8), &text).value());
+  EXPECT_FALSE(batch.Add({}, Offset(9), &text).value());
+  EXPECT_EQ(batch.offsets(), std::vector{Offset(8)});
+  EXPECT_FALSE(batch.TakeRequest({}).partitions(0).batch().empty());
+}
+
+TEST(DeadLetterBatchTest, KeepsTheFirstOriginAndEndsACircle) {
+  v1::Record record;
+  record.add_headers()->set_key("own");
+  for (int i = 0; i < 3; ++i) {
+    DeadLetterBatch batch = i == 1 ? BatchFrom("b", "a") : BatchFrom("a", "b");
+    ASSERT_TRUE(batch.Add({.offsets = {}, .error = "why"}, Offset(i), &record).value());
+    record = batch.TakeRequest({}).partitions(0).records(0);
+  }
+  ASSERT_EQ(record.headers_size(), 9);
+  EXPECT_EQ(record.headers(0).value(), "a");
+  EXPECT_EQ(record.headers(6).value(), "why");
+  EXPECT_EQ(record.headers(7).value(), "a:2:0 b:2:1");
+  EXPECT_EQ(record.headers(8).key(), "own");
+  EXPECT_FALSE(BatchFrom("b", "a").Add({}, Offset(3), &record).ok());
 }
 
 }  // namespace

@@ -18,6 +18,7 @@ namespace conclave::broker {
 void DeadLetterWriter::Advance(const Replica& source) {
   if (state_.counts().archiving == 0) {
     read_.reset();
+    refused_.clear();
     return problem_.clear();
   }
   if (is_writing_ || (failures_ > 0 && context_.Now().mono < next_attempt_)) return;
@@ -47,10 +48,16 @@ absl::StatusOr<const Topic*> DeadLetterWriter::FindTarget(const Replica& source)
 
 absl::Status DeadLetterWriter::WriteNext(const Replica& source) {
   constexpr size_t kReadBytes = 256 << 10;
-  const auto first = state_.PendingDeadLetters(1);
-  if (first.empty()) return absl::OkStatus();
   ASSIGN_OR_RETURN(const Topic* const target, FindTarget(source));
-  const Offset from = first.front().offsets.begin;
+  const int64_t max_bytes = ResolveTopicConfig(target->configs, /*replicas=*/1).max_message_bytes;
+  const std::tuple limits(target->id, max_bytes, config_.copies_dead_records);
+  if (std::exchange(refused_by_, limits) != limits) refused_.clear();
+  // A deleted record gets a dead letter without contents.
+  if (const Offset start = source.reader().start(); std::exchange(log_start_, start) != start)
+    refused_.erase(refused_.begin(), refused_.lower_bound(start));
+  const std::optional<Offset> next = NextOffset();
+  if (!next) return absl::OkStatus();
+  const Offset from = *next;
   std::optional<absl::StatusOr<ShareReadResult>> run;
   if (config_.copies_dead_records && from >= source.reader().start()) {
     if (read_ == nullptr) {
@@ -64,11 +71,14 @@ absl::Status DeadLetterWriter::WriteNext(const Replica& source) {
     RETURN_IF_ERROR(run->status());
   }
   read_.reset();
-  DeadLetterBatch batch({group_, source.topic(), source.id().index},
-                        ResolveTopicConfig(target->configs, /*replicas=*/1).max_message_bytes);
+  DeadLetterBatch batch({group_, source.topic(), source.id().index}, target->name, max_bytes,
+                        context_.Now().wall);
   Fill(batch, source, run ? &**run : nullptr);
-  // Many earlier records have failed during the read.
-  if (batch.offsets().empty()) return WriteNext(source);
+  // The topic has refused the records, or many earlier ones have failed during the read.
+  if (batch.offsets().empty()) {
+    on_change_();
+    return absl::OkStatus();
+  }
   const size_t index =
       (static_cast<size_t>(source.id().index.value()) + failures_) % target->partitions.size();
   CHECK(!std::exchange(is_writing_, true));
@@ -78,22 +88,37 @@ absl::Status DeadLetterWriter::WriteNext(const Replica& source) {
   return absl::OkStatus();
 }
 
+std::optional<Offset> DeadLetterWriter::NextOffset() const {
+  if (state_.counts().archiving == std::ssize(refused_)) return std::nullopt;
+  for (const auto& letters : state_.PendingDeadLetters(std::ssize(refused_) + 1)) {
+    for (Offset offset = letters.offsets.begin; offset < letters.offsets.end; ++offset) {
+      if (!refused_.contains(offset)) return offset;
+    }
+  }
+  return std::nullopt;
+}
+
 void DeadLetterWriter::Fill(DeadLetterBatch& batch, const Replica& source,
-                            const ShareReadResult* run) const {
+                            const ShareReadResult* run) {
   constexpr int64_t kMaxLetters = 1000;
   const absl::Status missing =
       absl::NotFoundError(config_.copies_dead_records
                               ? "Retention or compaction has deleted the record."
                               : "The group has errors.deadletterqueue.copy.record.enable=false.");
-  for (const auto& letters : state_.PendingDeadLetters(kMaxLetters)) {
+  for (const auto& letters : state_.PendingDeadLetters(kMaxLetters + std::ssize(refused_))) {
     for (Offset offset = letters.offsets.begin; offset < letters.offsets.end; ++offset) {
+      if (refused_.contains(offset)) continue;
       absl::StatusOr<const v1::Record*> original = missing;
       if (config_.copies_dead_records && offset >= source.reader().start()) {
         if (run == nullptr || !run->Contains(offset)) continue;
         if (!run->decode_error().ok()) original = run->decode_error();
         for (const v1::Record* record : run->RecordsOf({offset, offset + 1})) original = record;
       }
-      if (!batch.Add(letters, offset, original)) return;
+      const absl::StatusOr<bool> is_added = batch.Add(letters, offset, original);
+      if (is_added.ok() && !*is_added) return;
+      if (!is_added.ok())
+        refused_[offset] = absl::StrCat("offset ", offset.value(), " of ", source.name(),
+                                        " waits: ", is_added.status().message());
     }
   }
 }

@@ -1,9 +1,13 @@
 #ifndef CONCLAVE_BROKER_SERVER_SHARE_DEAD_LETTER_WRITER_H_
 #define CONCLAVE_BROKER_SERVER_SHARE_DEAD_LETTER_WRITER_H_
 
+#include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
+#include <optional>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -50,15 +54,19 @@ class DeadLetterWriter {
   // Starts to write the next pending dead letters. Call it after each change of the share
   // partition, and every second.
   void Advance(const Replica& source);
-  // Returns the error of the last attempt; empty if it has succeeded.
-  const std::string& problem() const { return problem_; }
+  // Returns why some dead letters cannot be written; empty if all can.
+  const std::string& problem() const {
+    return problem_.empty() && !refused_.empty() ? refused_.begin()->second : problem_;
+  }
 
  private:
   absl::Status WriteNext(const Replica& source);
   absl::StatusOr<const Topic*> FindTarget(const Replica& source) const;
   // Adds pending dead letters to `batch`. Skips those whose original record is needed but is not in
   // the read result `run`, which may be nullptr.
-  void Fill(DeadLetterBatch& batch, const Replica& source, const ShareReadResult* run) const;
+  void Fill(DeadLetterBatch& batch, const Replica& source, const ShareReadResult* run);
+  // Returns the first pending dead letter that the topic has not refused.
+  std::optional<Offset> NextOffset() const;
   void OnWritten(const std::vector<Offset>& offsets,
                  const absl::StatusOr<v1::ProduceResponse>& response);
   void Fail(const absl::Status& why);
@@ -76,6 +84,11 @@ class DeadLetterWriter {
   size_t failures_ = 0;
   MonotonicTime next_attempt_;
   std::string problem_;
+  // The dead letters that the topic cannot take, with the reasons. The others do not wait for them.
+  // The writer tries them again after a change of the topic or of its size limit.
+  std::map<Offset, std::string> refused_;
+  std::tuple<TopicId, int64_t, bool> refused_by_;
+  Offset log_start_;
   Lifetime lifetime_;
 };
 

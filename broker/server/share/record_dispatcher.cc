@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 #include <span>
+#include <string>
 
 #include "broker/server/share/share_credit.h"
 #include "broker/share/acknowledgement.h"
@@ -23,6 +24,7 @@ void AddAcquired(const ShareReadResult& run, std::span<const share::Delivery> ac
     range.set_first_offset(delivery.offsets.begin.value());
     range.set_last_offset(delivery.offsets.end.value() - 1);
     range.set_delivery_count(delivery.delivery_count);
+    range.set_is_suspect(delivery.is_suspect);
     for (const v1::Record* record : run.RecordsOf(delivery.offsets))
       locked.bytes += (*locked.delivery.add_records() = *record).ByteSizeLong();
   }
@@ -32,6 +34,8 @@ void AddAcquired(const ShareReadResult& run, std::span<const share::Delivery> ac
 
 void RecordDispatcher::Dispatch(const Replica& leader, share::Now now) {
   CHECK(leadership_.Find() == &leader) << leader.name();
+  if (failure_ && failure_->first == leadership_.epoch())
+    return events_.on_failure(failure_->second);
   // Below the minimum ISR, the replicas cannot confirm the leadership.
   if (state_.counts().waiting > 0 && leader.leader()->HasMinimumIsr()) ServeWaiting(leader, now);
   seen_high_watermark_ = leader.high_watermark();
@@ -91,11 +95,14 @@ RecordDispatcher::Turn RecordDispatcher::Lock(share::SessionId session,
   bool knows_last_grant = false;
   demand.credit.Spend([&](ShareCredit::Balance& balance) {
     read = run.From(from, balance.bytes, balance.is_untouched);
-    acquired = state_.Acquire({session, balance.records, demand.is_exact}, read, now);
+    acquired = state_.Acquire(
+        {session, balance.records, demand.is_exact, !demand.is_poll || balance.is_untouched}, read,
+        now);
     locked.batches = run.BatchesOf(acquired);
     for (const share::Delivery& delivery : acquired) locked.records += delivery.offsets.size();
     balance.records -= locked.records;
     balance.bytes -= static_cast<int64_t>(locked.batches.size());
+    if (demand.is_poll && !acquired.empty() && acquired.front().is_suspect) balance.bytes = 0;
     balance.is_untouched &= acquired.empty();
     knows_last_grant = member.woken_at >= balance.granted_at;
   });
@@ -129,14 +136,20 @@ void RecordDispatcher::RejectUndecodable(share::SessionId session, const ShareRe
   for (const share::Delivery& delivery :
        state_.Acquire({session, INT32_MAX},
                       run.From(run.offsets().begin, INT64_MAX, /*at_least_one=*/true), now))
-    rejections.push_back({delivery.offsets, share::Acknowledgement::Type::kReject});
+    rejections.push_back({delivery.offsets, share::Acknowledgement::Type::kReject, std::nullopt,
+                          std::nullopt, std::string(run.decode_error().message())});
   state_.Acknowledge(share::RequestId(), session, rejections, now);
 }
 
 void RecordDispatcher::ConfirmLeadership() {
-  const auto on_result = [this, round = round_++,
+  const auto on_result = [this, round = round_++, epoch = leadership_.epoch(),
                           sessions = std::exchange(unconfirmed_, {})](const absl::Status& status) {
-    if (!status.ok()) return events_.on_failure(status);
+    if (!status.ok()) {
+      // A new epoch fails the round even if this broker still leads. Dispatch() finds that out.
+      unconfirmed_.insert(unconfirmed_.end(), sessions.begin(), sessions.end());
+      failure_ = {epoch, status};
+      return events_.on_change();
+    }
     for (const share::SessionId session : sessions) {
       const SharePartitionMembers::Member* member = members_.Find(session);
       if (member != nullptr && member->receiver != nullptr)

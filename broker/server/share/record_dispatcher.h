@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -82,6 +83,8 @@ class RecordDispatcher {
   // in `unconfirmed_` may send their records only after that check.
   uint64_t round_ = 1;
   std::vector<share::SessionId> unconfirmed_;
+  // The leader epoch and the error of the last such check that has failed.
+  std::optional<std::pair<LeaderEpoch, absl::Status>> failure_;
   // After a failed read, the dispatcher reports this error until `next_read_`.
   absl::Status read_error_;
   MonotonicTime next_read_;

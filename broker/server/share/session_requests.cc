@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <utility>
 
 #include "broker/group/names.h"
 #include "broker/share/types.h"
@@ -33,6 +34,7 @@ absl::StatusOr<share::Acknowledgement::Type> ParseType(v1::AcknowledgeType type,
   if (type == v1::ACKNOWLEDGE_TYPE_REJECT) return kReject;
   if (type == v1::ACKNOWLEDGE_TYPE_RENEW) return kRenew;
   if (type == v1::ACKNOWLEDGE_TYPE_RETURN) return kReturn;
+  if (type == v1::ACKNOWLEDGE_TYPE_RUN_ALONE) return kRunAlone;
   return MakeError(v1::INVALID_REQUEST, "the acknowledgement has the type ", type,
                    ", which is not valid");
 }
@@ -86,7 +88,8 @@ absl::StatusOr<std::vector<share::Acknowledgement>> ParseAcknowledgements(
       each.delivery_count = range.records().delivery_count();
     if (range.has_delay_ms())
       each.delay = Duration::Milliseconds(std::clamp<int64_t>(range.delay_ms(), 0, INT32_MAX));
-    all.push_back(each);
+    each.error = range.error().substr(0, share::kMaxErrorBytes);
+    all.push_back(std::move(each));
   }
   return all;
 }

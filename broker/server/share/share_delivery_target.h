@@ -22,6 +22,8 @@ class ShareDeliveryTarget {
     ShareCredit& credit;
     bool decode = false;
     bool is_exact = true;
+    // If true, a suspect must be the only record of its response.
+    bool is_poll = false;
   };
 
   // The records that a partition has locked for the member.

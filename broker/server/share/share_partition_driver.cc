@@ -9,10 +9,17 @@
 #include "common/base/bytes/printable.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/data/feature/release.h"
 #include "glog/logging.h"
 
 namespace conclave::broker {
 namespace {
+
+absl::Status RecordNotHeld() {
+  return MakeError(v1::INVALID_RECORD_STATE,
+                   "the member does not hold the record: its lock has ended, or the partition has "
+                   "a new leader. The record may be delivered again");
+}
 
 absl::Status StatusOfOutcome(share::AcknowledgementResult::Outcome outcome,
                              const absl::Status& why_closed) {
@@ -34,10 +41,11 @@ absl::Status StatusOfOutcome(share::AcknowledgementResult::Outcome outcome,
 
 }  // namespace
 
-absl::Status RecordNotHeld() {
-  return MakeError(v1::INVALID_RECORD_STATE,
-                   "the member does not hold the record: its lock has ended, or the partition has "
-                   "a new leader. The record may be delivered again");
+absl::Status LocksUnknown(bool is_worker) {
+  return is_worker
+             ? MakeError(v1::NOT_READY,
+                         "the leader has not loaded the locks of the partition yet; try again")
+             : RecordNotHeld();
 }
 
 SharePartitionDriver::SharePartitionDriver(ShareContext& context, ShareProgressSender& sender,
@@ -73,10 +81,11 @@ void SharePartitionDriver::Wake(share::SessionId session) {
 void SharePartitionDriver::Acknowledge(share::SessionId session,
                                        std::vector<share::Acknowledgement> acknowledgements,
                                        bool ignores_finished, Done done) {
-  if (!state_) return done(RecordNotHeld());
+  const bool is_worker = members_.Find(session)->name.is_worker;
+  if (!state_ || hand_over_until_ != MonotonicTime::Never()) return done(LocksUnknown(is_worker));
   for (share::Acknowledgement& each : acknowledgements) {
     if (each.type == share::Acknowledgement::Type::kRenew && !config_.allows_renewal)
-      return done(MakeError(v1::INVALID_RECORD_STATE,
+      return done(MakeError(is_worker ? v1::POLICY_VIOLATION : v1::INVALID_RECORD_STATE,
                             "the group does not allow renewals, because it has "
                             "share.renew.acknowledge.enable=false"));
     // The records are finished for good only below the start offset that is stored.
@@ -96,7 +105,7 @@ void SharePartitionDriver::OnMetadata() {
   if (before.read_committed != config_.read_committed)
     return Fail(MakeError(v1::FENCED_STATE_EPOCH, "the isolation level of the group has changed"));
   EditMembers().ExpelUnauthorized(context_.Now());
-  if (state_) state_->SetConfig(RulesConfig());
+  if (state_) state_->SetConfig(RulesConfig(), context_.Now());
 }
 
 void SharePartitionDriver::EverySecond(int64_t max_unfinished) {
@@ -113,11 +122,11 @@ void SharePartitionDriver::EverySecond(int64_t max_unfinished) {
   if (!state_) return;
   // Dead letters that cannot be written must not keep the driver of a deleted group alive.
   if ((seconds_without_members_ + 1) % kSecondsBetweenClaimChecks == 0) state_->CheckClaim();
-  state_->SetConfig(RulesConfig());
+  state_->SetConfig(RulesConfig(), context_.Now());
   dispatcher_->DropUnusedRuns();
 }
 
-void SharePartitionDriver::Inspect(share::ClaimId claim,
+void SharePartitionDriver::Inspect(share::ClaimId claim, int max_locks,
                                    v1::SharePartitionDescription& description) const {
   if (!state_ || state_->claim() != claim) return;
   // A link skips to the end of the log if a stopped group has no lag. While this state may know an
@@ -135,6 +144,16 @@ void SharePartitionDriver::Inspect(share::ClaimId claim,
   description.set_archiving(counts.archiving);
   *description.mutable_totals() = share::ToProto(state_->totals());
   description.set_dead_letter_problem(dead_letters_->problem());
+  description.set_is_full(state_->is_full());
+  for (auto range = state_->FindLock(Offset()); range && description.locks_size() < max_locks;
+       range = state_->FindLock(range->offsets.end)) {
+    v1::ShareLock& lock = *description.add_locks();
+    lock.set_member_id(members_.Find(range->state.holder)->name.member_id);
+    lock.set_first_offset(range->offsets.begin.value());
+    lock.set_last_offset(range->offsets.end.value() - 1);
+    lock.set_delivery_count(range->state.delivery_count);
+    lock.set_is_suspect(range->state.failures.is_suspect());
+  }
 }
 
 void SharePartitionDriver::Schedule() {
@@ -154,11 +173,23 @@ void SharePartitionDriver::RunOrClose() {
   if (result.ok()) return;
   failure_ = result;
   if (state_) {
+    if (HandOver()) return;
     state_->Close();
     ReportResults();
   }
   members_.Close(failure_);
   std::exchange(on_closed_, nullptr)();
+}
+
+// The next leader claims the progress when the first member arrives, so the members wait here.
+bool SharePartitionDriver::HandOver() {
+  const share::Now now = context_.Now();
+  hand_over_until_ = std::min(hand_over_until_, now.mono + Duration::Milliseconds(150));
+  state_->StoreLocks();
+  SendUpdate(now);
+  if (!is_storing_ || now.mono >= hand_over_until_) return false;
+  ArmTimer(hand_over_until_);
+  return true;
 }
 
 absl::Status SharePartitionDriver::Run() {
@@ -181,7 +212,7 @@ absl::Status SharePartitionDriver::Run() {
   dead_letters_->Advance(*leader);
   SendUpdate(now);
   ReportResults();
-  ArmTimer();
+  ArmTimer(std::min(state_->NextDeadline(), members_.NextDeadline()));
   return absl::OkStatus();
 }
 
@@ -215,7 +246,9 @@ share::ShareConfig SharePartitionDriver::RulesConfig() const {
           .max_locks = config_.max_locks,
           .max_unfinished = std::min(config_.max_unfinished, max_unfinished_),
           .has_fair_shares = config_.has_fair_shares,
-          .has_dead_letters = !config_.dead_letter_topic.empty()};
+          .has_dead_letters = !config_.dead_letter_topic.empty(),
+          .allows_renewal = config_.allows_renewal,
+          .stores_locks = context_.image.feature_level() >= kShareLockLevel};
 }
 
 void SharePartitionDriver::SendUpdate(share::Now now) {
@@ -225,8 +258,8 @@ void SharePartitionDriver::SendUpdate(share::Now now) {
   sender_.Send(
       group_, id_, *update, lifetime_,
       [this, number = update->number, start = state_->start_offset()](const absl::Status& stored) {
-        if (!stored.ok()) return Fail(stored);
         is_storing_ = false;
+        if (!stored.ok()) return Fail(stored);
         stored_start_ = start;
         state_->UpdateStored(number);
         Schedule();
@@ -241,8 +274,7 @@ void SharePartitionDriver::ReportResults() {
   }
 }
 
-void SharePartitionDriver::ArmTimer() {
-  const MonotonicTime at = std::min(state_->NextDeadline(), members_.NextDeadline());
+void SharePartitionDriver::ArmTimer(MonotonicTime at) {
   if (timer_at_ <= at) return;
   if (std::exchange(timer_at_, at) != MonotonicTime::Never()) context_.executor().Cancel(timer_);
   timer_ = context_.executor().PostAt(at, [this] {

@@ -74,7 +74,8 @@ class SharePartitionDriver {
   int64_t unfinished() const { return state_ ? state_->unfinished() : 0; }
   // Adds the record counts to `description`. Does nothing unless `claim` is the id under which this
   // driver stores the group's progress.
-  void Inspect(share::ClaimId claim, v1::SharePartitionDescription& description) const;
+  void Inspect(share::ClaimId claim, int max_locks,
+               v1::SharePartitionDescription& description) const;
 
  private:
   void Schedule();
@@ -85,7 +86,9 @@ class SharePartitionDriver {
   share::ShareConfig RulesConfig() const;
   void SendUpdate(share::Now now);
   void ReportResults();
-  void ArmTimer();
+  // Stores the last changes before the driver closes. Returns true while it waits for that.
+  bool HandOver();
+  void ArmTimer(MonotonicTime at);
 
   ShareContext& context_;
   ShareProgressSender& sender_;
@@ -110,15 +113,16 @@ class SharePartitionDriver {
   int seconds_without_members_ = 0;
   // If this is an error, the driver closes itself with it in its next executor task.
   absl::Status failure_;
+  MonotonicTime hand_over_until_ = MonotonicTime::Never();
   bool is_scheduled_ = false;
   TimerId timer_;
   MonotonicTime timer_at_ = MonotonicTime::Never();
   Lifetime lifetime_;
 };
 
-// Returns INVALID_RECORD_STATE, the error for acknowledging a record that the member has not
-// locked.
-absl::Status RecordNotHeld();
+// Returns the error for an acknowledgement in a partition that the session has not loaded. A worker
+// must try again, because it may get its lock back.
+absl::Status LocksUnknown(bool is_worker);
 
 }  // namespace conclave::broker
 

@@ -50,5 +50,13 @@ TEST_F(SharePartitionDriverTest, EndsWithoutMembers) {
   EXPECT_EQ(last_claim_, share::ClaimId(2));
 }
 
+TEST_F(SharePartitionDriverTest, KeepsTheLocksInTheNextEpochOfTheSameLeader) {
+  Append(0, 1);
+  Member& member = Join("m", "added {} credit: 2");
+  world_.Lead(*Find(0), Find(0)->leader()->leader_epoch() + 1);
+  EXPECT_EQ(Acknowledge(member, 0, "ACCEPT"), v1::NONE);
+  EXPECT_EQ(member.TakeDeliveries(), "0-0x1 ");
+}
+
 }  // namespace
 }  // namespace conclave::broker

@@ -18,7 +18,7 @@ absl::StatusOr<SharePartitionDriver*> SharePartitionManager::Open(
   ASSIGN_OR_RETURN(const Replica* const leader, context_.Leader(id));
   const std::pair key(options.group(), id);
   if (const auto found = drivers_.find(key); found != drivers_.end()) return &found->second;
-  auto leadership = Leadership::Begin(context_.leaderships, id, {});
+  auto leadership = Leadership::Begin(context_.leaderships, id, {.outlives_epoch = true});
   if (leadership == nullptr)
     return MakeError(v1::NOT_LEADER_OR_FOLLOWER,
                      leader->name() + " is going offline on this broker");
@@ -61,7 +61,7 @@ v1::InspectSharePartitionsResponse SharePartitionManager::Inspect(
       *result.mutable_error() = ErrorFromStatus(leader.status());
     } else if (const auto driver = drivers_.find({asked.group(), (*leader)->id()});
                driver != drivers_.end()) {
-      driver->second.Inspect(share::ClaimId(asked.claim()), result);
+      driver->second.Inspect(share::ClaimId(asked.claim()), request.max_locks(), result);
     }
   }
   return response;

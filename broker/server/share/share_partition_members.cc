@@ -3,15 +3,25 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/bytes/crc32c.h"
 #include "common/base/error/error.h"
 #include "glog/logging.h"
 
 namespace conclave::broker {
+namespace {
+
+// The progress stores the key, so its calculation must never change.
+share::MemberInfo InfoOf(const SharePartitionMembers::Name& name) {
+  const share::MemberKey key(Crc32c(name.principal + "\n" + name.member_id));
+  return {std::max(key, share::kSeveralMembers + 1), name.is_worker};
+}
+
+}  // namespace
 
 using share::SessionId;
 
 void SharePartitionMembers::OpenSessions() {
-  for (const auto& [session, member] : members_) state_->OpenSession(session);
+  for (const auto& [session, member] : members_) state_->OpenSession(session, InfoOf(member.name));
 }
 
 SessionId SharePartitionMembers::Attach(const Name& name, ShareDeliveryTarget& receiver,
@@ -27,7 +37,7 @@ SessionId SharePartitionMembers::Attach(const Name& name, ShareDeliveryTarget& r
                        "the member has opened another share session with the same member id"));
   Resume(session);
   if (!state_) return session;
-  state_->OpenSession(session);
+  state_->OpenSession(session, InfoOf(member.name));
   state_->ReleaseOthers(session, held, now);
   return session;
 }

@@ -33,6 +33,8 @@ class SharePartitionMembers {
   struct Name {
     std::string principal;
     std::string member_id;
+    // See v1::ShareSessionOptions.is_worker.
+    bool is_worker = false;
 
     friend auto operator<=>(const Name&, const Name&) = default;
   };

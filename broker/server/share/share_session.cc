@@ -8,6 +8,7 @@
 #include "common/base/error/status_macros.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
+#include "common/data/config/group_config.h"
 #include "common/network/rpc/method_rule.h"
 #include "common/network/rpc/permissions.h"
 #include "common/security/access/topic_permission.h"
@@ -101,7 +102,7 @@ absl::Status ShareSession::Add(const v1::ShareSessionPartition& partition) {
     ASSIGN_OR_RETURN(const auto memory, memory_.Reserve(kAttachmentBytes));
     ASSIGN_OR_RETURN(SharePartitionDriver* const driver, drivers_.Open(*options_, id, memory_));
     const SharePartitionMembers::Name name{stream_->context().login.principal,
-                                           options_->member_id()};
+                                           options_->member_id(), options_->is_worker()};
     partitions_.emplace(id, Attachment{driver, driver->EditMembers().Attach(
                                                    name, *this, held, context_.Now(), memory)});
   }
@@ -117,7 +118,7 @@ absl::Status ShareSession::Acknowledge(const v1::ShareAcknowledgements& request)
   ASSIGN_OR_RETURN(auto acknowledgements, ParseAcknowledgements(request, options_->kafka_rules()));
   RETURN_IF_ERROR(context_.Leader(id).status());
   const auto found = partitions_.find(id);
-  if (found == partitions_.end()) return RecordNotHeld();
+  if (found == partitions_.end()) return LocksUnknown(options_->is_worker());
   found->second.driver->Acknowledge(
       found->second.session, std::move(acknowledgements), options_->kafka_rules(),
       lifetime_.Guard(std::bind_front(&ShareSession::AddResult, this, request.id())));
@@ -195,7 +196,8 @@ std::optional<ShareDeliveryTarget::Demand> ShareSession::DemandFor(const Partiti
     must_wake_ = true;
     return std::nullopt;
   }
-  return Demand{*credit_, !options_->kafka_rules(), !poll_ || !poll_->completes_batches()};
+  return Demand{*credit_, !options_->kafka_rules(), !poll_ || !poll_->completes_batches(),
+                poll_.has_value()};
 }
 
 // Otherwise the partitions with records in memory could take all credit for ever.
@@ -287,8 +289,9 @@ void ShareSession::Flush() {
     message.set_credit_has_ended(true);
   }
   if (message.credit_has_ended() || !message.results().empty() || !message.deliveries().empty()) {
-    message.set_lock_duration_ms(static_cast<int32_t>(
-        settings_.Get(context_.image, options_->group()).lock_duration.milliseconds()));
+    const ShareGroupConfig& config = settings_.Get(context_.image, options_->group());
+    message.set_lock_duration_ms(static_cast<int32_t>(config.lock_duration.milliseconds()));
+    message.set_discards_records(config.dead_letter_topic.empty());
     response_bytes_ = 0;
     stream_->Send(std::exchange(response_, {}));
   }

@@ -46,6 +46,8 @@ inline constexpr FeatureLevel kConsumerHeartbeatLevel = 6;
 inline constexpr FeatureLevel kCutLevel = 6;
 // The metadata may have the settings for the background check of segments.
 inline constexpr FeatureLevel kScrubLevel = 6;
+// Share groups store which member holds a record, and how the record has failed.
+inline constexpr FeatureLevel kShareLockLevel = 6;
 // Only programs that are built for tests support this level. It includes all production levels.
 inline constexpr FeatureLevel kTestLevel = 1000;
 

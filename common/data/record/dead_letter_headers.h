@@ -16,6 +16,12 @@ inline constexpr char kDeadLetterMessageHeader[] = "__dlq.errors.message";
 // absent if they were copied. Kafka has no such header.
 inline constexpr char kDeadLetterNotCopiedHeader[] = "__dlq.errors.not.copied";
 
+// The error that the worker has reported for the last attempt.
+inline constexpr char kDeadLetterErrorHeader[] = "__dlq.errors.worker.error";
+// Present if the original record was itself a dead letter. It lists the earlier origins, the first
+// one first, as TOPIC:PARTITION:OFFSET with spaces between them.
+inline constexpr char kDeadLetterOriginsHeader[] = "__dlq.errors.earlier.origins";
+
 }  // namespace conclave
 
 #endif  // CONCLAVE_COMMON_DATA_RECORD_DEAD_LETTER_HEADERS_H_
