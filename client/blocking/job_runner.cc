@@ -99,7 +99,7 @@ JobOutcome JobRunner::Handle(const Job& job) const {
   } catch (const std::exception& error) {
     LOG(WARNING) << "attempt " << job.delivery_count << " at " << ToString(job)
                  << " has failed: " << error.what();
-    return JobOutcome::Release();
+    return JobOutcome::Fail(error.what());
   }
 }
 

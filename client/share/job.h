@@ -1,9 +1,12 @@
 #ifndef CONCLAVE_CLIENT_SHARE_JOB_H_
 #define CONCLAVE_CLIENT_SHARE_JOB_H_
 
+#include <atomic>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "absl/functional/any_invocable.h"
 #include "absl/status/status.h"
@@ -24,11 +27,18 @@ struct Job {
   JobId id = {};
   TopicPartition partition = {};
   v1::Record record = {};
-  // How many times the record has been delivered, starting at 1. A count can repeat after a change
-  // of the leader.
+  // How many times the record has been delivered, starting at 1. A count can repeat after a crash
+  // of a worker or a change of the leader.
   int32_t delivery_count = 0;
   // The broker that has locked the record.
   BrokerId leader = kNoBroker;
+  // True if a worker has crashed while it held this record. No other job runs at the same time.
+  bool runs_alone = false;
+  std::shared_ptr<std::atomic<bool>> lock_is_lost = nullptr;
+
+  // Returns true if the leader has refused to renew the lock, or has not renewed it in time.
+  // Another worker may then run the job, so a long job should stop. Thread-safe.
+  bool IsLockLost() const { return lock_is_lost != nullptr && *lock_is_lost; }
 };
 
 // Returns a text such as "offset 7 of orders-3".
@@ -46,21 +56,34 @@ class JobOutcome {
   static JobOutcome Release(std::optional<Duration> delay = std::nullopt) {
     return {v1::ACKNOWLEDGE_TYPE_RELEASE, delay};
   }
-  // The job can never succeed, so it becomes a dead letter at once.
-  static JobOutcome Reject() { return {v1::ACKNOWLEDGE_TYPE_REJECT, std::nullopt}; }
+  // Like Release(), for an unexpected error, which the job's dead letter gets. A worker that fails
+  // many jobs in a row slows down.
+  static JobOutcome Fail(std::string error) {
+    return {v1::ACKNOWLEDGE_TYPE_RELEASE, std::nullopt,
+            error.empty() ? "failed" : std::move(error)};
+  }
+  // The job can never succeed, so it becomes a dead letter at once, with the text `error`.
+  static JobOutcome Reject(std::string error = "") {
+    return {v1::ACKNOWLEDGE_TYPE_REJECT, std::nullopt, std::move(error)};
+  }
   // The application has not tried the job, so the delivery does not count toward the delivery
   // limit.
-  static JobOutcome Return() { return {v1::ACKNOWLEDGE_TYPE_RETURN, std::nullopt}; }
+  // The partition then sends no jobs that must run alone for the time `pause`.
+  static JobOutcome Return(std::optional<Duration> pause = std::nullopt) {
+    return {v1::ACKNOWLEDGE_TYPE_RETURN, pause};
+  }
 
   v1::AcknowledgeType type() const { return type_; }
   std::optional<Duration> delay() const { return delay_; }
+  const std::string& error() const { return error_; }
 
  private:
-  JobOutcome(v1::AcknowledgeType type, std::optional<Duration> delay)
-      : type_(type), delay_(delay) {}
+  JobOutcome(v1::AcknowledgeType type, std::optional<Duration> delay, std::string error = "")
+      : type_(type), delay_(delay), error_(std::move(error)) {}
 
   v1::AcknowledgeType type_;
   std::optional<Duration> delay_;
+  std::string error_;
 };
 
 // Receives the result of an acknowledgement. OK means that it is durable. After an error the record

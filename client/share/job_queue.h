@@ -3,8 +3,8 @@
 
 #include <cstdint>
 #include <deque>
-#include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "client/share/job.h"
@@ -18,6 +18,10 @@ namespace conclave::client {
 // An idle member grants credit to every leader, so it can get more jobs than it can start. It gives
 // the surplus jobs back after `max_wait`, and then grants no credit until it can start a job. A job
 // therefore does not travel back and forth between busy members.
+//
+// For a job that must run alone, the member gives back all waiting jobs, and lets the running ones
+// end. If that takes too long, it leaves such jobs to other members for a while, and then waits
+// twice as long.
 class JobQueue {
  public:
   explicit JobQueue(const ShareOptions& options)
@@ -28,8 +32,11 @@ class JobQueue {
   void Add(Job job, MonotonicTime now);
   // Returns the next job if the application has room for it.
   std::optional<Job> Start(MonotonicTime now);
-  // Ends a job, and returns the broker that delivered it; nullopt if the job is not running.
-  std::optional<BrokerId> Finish(JobId id);
+  // Ends a job. Returns false if it is not running. Many failures in a row cause a pause.
+  bool Finish(JobId id, const JobOutcome& outcome, MonotonicTime now);
+  bool is_draining() const { return is_draining_; }
+  // Returns the acknowledgement with which the member gives back a job that it has not started.
+  JobOutcome ReturnOf(const Job& job, MonotonicTime now) const;
   // Starts no more jobs.
   void Drain() { is_draining_ = true; }
 
@@ -45,12 +52,15 @@ class JobQueue {
   MonotonicTime NextDeadline(MonotonicTime now) const;
 
  private:
+  static constexpr Duration kFirstPatience = Duration::Seconds(1);
+
   struct Waiting {
     Job job;
     MonotonicTime since;
   };
 
   bool is_busy() const { return running_.size() >= concurrency_; }
+  bool IsPaused(MonotonicTime now) const { return suspect_ || runs_alone_ || now < paused_until_; }
   size_t Room() const;
   MonotonicTime StallsAt() const;
 
@@ -58,7 +68,17 @@ class JobQueue {
   const size_t prefetch_;
   const Duration max_wait_;
   std::deque<Waiting> waiting_;
-  std::map<JobId, BrokerId> running_;
+  std::set<JobId> running_;
+  // The job that waits until it can run alone, and how long it may wait.
+  std::optional<Waiting> suspect_;
+  Duration patience_ = kFirstPatience;
+  // The member gives back further jobs that must run alone, and all of them until `refuses_until_`.
+  std::vector<Job> refused_;
+  MonotonicTime refuses_until_;
+  bool runs_alone_ = false;
+  // The number of failures since the last accept.
+  int64_t failures_ = 0;
+  MonotonicTime paused_until_;
   MonotonicTime last_start_;
   bool is_stalled_ = false;
   bool is_draining_ = false;

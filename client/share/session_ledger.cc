@@ -3,6 +3,8 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <cstddef>
+#include <functional>
 
 #include "client/base/denial.h"
 #include "common/base/error/error.h"
@@ -11,6 +13,7 @@ namespace conclave::client {
 namespace {
 
 constexpr Duration kPartitionPause = Duration::Milliseconds(200);
+constexpr size_t kMaxErrorBytes = 300;
 
 template <class Message>
 void SetPartition(const SessionLedger::PartitionKey& partition, Message& message) {
@@ -27,14 +30,13 @@ void SetRecord(int64_t offset, int32_t delivery_count, v1::AcquiredRecords& reco
 }  // namespace
 
 absl::Status SessionLedger::LockLost() {
-  return MakeError(v1::INVALID_RECORD_STATE,
-                   "the lock of the record has ended, or its partition has a new leader");
+  return MakeError(v1::INVALID_RECORD_STATE, "the lock of the record has ended");
 }
 
 void SessionLedger::SetPartitions(const Partitions& partitions) {
   for (const auto& [key, topic] : partitions_) {
     if (partitions.contains(key)) continue;
-    for (const JobId id : HeldIn(key)) Lose(id);
+    has_locks_to_move_ = true;
     add_at_.erase(key);
     removed_.insert(key);
   }
@@ -53,6 +55,32 @@ void SessionLedger::Acknowledge(JobId id, JobOutcome outcome, MonotonicTime dead
   lock.deadline = deadline;
   lock.done = std::move(done);
   unsent_.insert(id);
+}
+
+void SessionLedger::AnnounceAlone(JobId id, MonotonicTime deadline, AcknowledgementDone done) {
+  locks_.at(id).deadline = deadline;
+  locks_.at(id).done = std::move(done);
+  unsent_.insert(id);
+}
+
+void SessionLedger::MoveLocks(const std::function<SessionLedger*(const PartitionKey&)>& find) {
+  if (!std::exchange(has_locks_to_move_, false)) return;
+  for (auto next = locks_.begin(); next != locks_.end();) {
+    const auto& [id, lock] = *next++;
+    if (Reads(lock.record.first)) continue;
+    SessionLedger* target = find(lock.record.first);
+    if (lock.is_sent) {
+      // The old leader may still confirm the acknowledgement.
+      has_locks_to_move_ = true;
+    } else if (target == nullptr || !target->current_.emplace(lock.record, id).second) {
+      Complete(id, LockLost());
+    } else {
+      current_.erase(lock.record);
+      unsent_.erase(id);
+      target->unsent_.insert(id);
+      target->locks_.insert(locks_.extract(id));
+    }
+  }
 }
 
 std::optional<v1::ShareSessionRequest> SessionLedger::TakeRequest(std::optional<int32_t> credit,
@@ -81,6 +109,8 @@ void SessionLedger::AddPartitions(v1::ShareSessionRequest& request, MonotonicTim
     for (const JobId id : HeldIn(key)) {
       const Lock& lock = locks_.at(id);
       SetRecord(lock.record.second, lock.delivery_count, *added.add_held());
+      // A new leader gives the lock back with the first renewal or acknowledgement.
+      unsent_.insert(id);
     }
   }
   std::erase_if(add_at_, [now](const auto& entry) { return entry.second <= now; });
@@ -88,14 +118,19 @@ void SessionLedger::AddPartitions(v1::ShareSessionRequest& request, MonotonicTim
 
 void SessionLedger::AddAcknowledgement(JobId id, v1::ShareSessionRequest& request) {
   Lock& lock = locks_.at(id);
+  if (lock.is_sent || add_at_.contains(lock.record.first)) return;
   v1::ShareAcknowledgements& message = *request.add_acknowledgements();
+  const bool is_renewal = !lock.outcome && !lock.done;
   // Renewals have odd ids.
-  message.set_id(id.value() * 2 + (lock.outcome ? 0 : 1));
+  message.set_id(id.value() * 2 + (is_renewal ? 1 : 0));
   SetPartition(lock.record.first, message);
   v1::ShareAcknowledgements::Range& range = *message.add_ranges();
   SetRecord(lock.record.second, lock.delivery_count, *range.mutable_records());
-  if (!lock.outcome) return range.set_type(v1::ACKNOWLEDGE_TYPE_RENEW);
+  if (is_renewal) return range.set_type(v1::ACKNOWLEDGE_TYPE_RENEW);
   lock.is_sent = true;
+  if (!lock.outcome) return range.set_type(v1::ACKNOWLEDGE_TYPE_RUN_ALONE);
+  if (!lock.outcome->error().empty())
+    range.set_error(lock.outcome->error().substr(0, kMaxErrorBytes));
   range.set_type(lock.outcome->type());
   if (const auto delay = lock.outcome->delay())
     range.set_delay_ms(std::max<int64_t>(0, delay->milliseconds()));
@@ -103,6 +138,7 @@ void SessionLedger::AddAcknowledgement(JobId id, v1::ShareSessionRequest& reques
 
 void SessionLedger::Apply(v1::ShareSessionResponse response, MonotonicTime now) {
   renewal_interval_ = Duration::Milliseconds(response.lock_duration_ms()) / 3;
+  output_.discards_records |= response.discards_records();
   for (const auto& result : response.results()) ApplyResult(result, now);
   for (auto& delivery : *response.mutable_deliveries()) ApplyDelivery(delivery, now);
   if (!response.credit_has_ended()) return;
@@ -118,7 +154,9 @@ void SessionLedger::ApplyDelivery(v1::ShareDelivery& delivery, MonotonicTime now
   if (!Reads(key)) return;
   const TopicPartition name{partitions_.at(key), key.second};
   if (absl::Status error = StatusFromError(delivery.error()); !error.ok()) {
-    for (const JobId id : HeldIn(key)) Lose(id);
+    for (const JobId id : HeldIn(key)) {
+      if (!IsRetriable(error)) Lose(id);
+    }
     add_at_[key] = now + (IsRetriable(error) ? kPartitionPause : kDenialPause);
     output_.partition_errors.emplace_back(name, std::move(error));
     return;
@@ -127,30 +165,69 @@ void SessionLedger::ApplyDelivery(v1::ShareDelivery& delivery, MonotonicTime now
   for (v1::Record& record : *delivery.mutable_records()) {
     while (range != delivery.acquired().end() && range->last_offset() < record.offset()) ++range;
     if (range == delivery.acquired().end()) return;
-    const RecordKey position{key, record.offset()};
-    if (const auto old = current_.find(position); old != current_.end()) Lose(old->second);
-    const JobId id(++output_.last_job_id);
-    current_[position] = id;
-    locks_.emplace(id, Lock{position, range->delivery_count(), now + renewal_interval_});
-    output_.jobs.push_back({id, name, std::move(record), range->delivery_count(), leader_});
+    AddJob(key, std::move(record), *range, now);
   }
+}
+
+void SessionLedger::AddJob(const PartitionKey& partition, v1::Record record,
+                           const v1::AcquiredRecords& range, MonotonicTime now) {
+  const RecordKey position{partition, record.offset()};
+  if (const auto found = current_.find(position); found != current_.end()) {
+    Lock& old = locks_.at(found->second);
+    // The lock had expired, but the job still runs here. It must not start again.
+    if (range.is_suspect() && !old.is_sent && old.timestamp_ms == record.timestamp_ms() &&
+        old.renew_at != MonotonicTime::Never()) {
+      old.delivery_count = range.delivery_count();
+      old.renew_at = now;
+      return;
+    }
+    Lose(found->second);
+  }
+  const JobId id(++output_.last_job_id);
+  current_[position] = id;
+  Lock lock{position, range.delivery_count(), now + renewal_interval_, now + renewal_interval_ * 3,
+            record.timestamp_ms()};
+  output_.jobs.push_back({id,
+                          {partitions_.at(partition), partition.second},
+                          std::move(record),
+                          range.delivery_count(),
+                          leader_,
+                          range.is_suspect(),
+                          lock.is_lost});
+  locks_.emplace(id, std::move(lock));
 }
 
 void SessionLedger::ApplyResult(const v1::ShareAcknowledgementResult& result, MonotonicTime now) {
   const JobId id(result.id() / 2);
   if (!Holds(id)) return;
   absl::Status status = StatusFromError(result.error());
-  if (result.id() % 2 == 0) return Complete(id, std::move(status));
   Lock& lock = locks_.at(id);
+  if (result.id() % 2 == 1) return ApplyRenewal(lock, status, now);
+  if (!std::exchange(lock.is_sent, false)) return;
+  if (IsCurrent(id) && IsRetriable(status) && ErrorCodeOf(status) != v1::REQUEST_TIMED_OUT) {
+    // Tick() repeats the request, perhaps at a new leader.
+    lock.is_repeated |= !HasNoEffect(ErrorCodeOf(status));
+  } else if (IsCurrent(id) && status.ok() && !lock.outcome) {
+    output_.results.emplace_back(std::exchange(lock.done, nullptr), std::move(status));
+  } else {
+    Complete(id, std::move(status));
+  }
+}
+
+void SessionLedger::ApplyRenewal(Lock& lock, const absl::Status& result, MonotonicTime now) {
   // The duration of the group's locks may have become shorter.
-  lock.renew_at = std::min(lock.renew_at, now + renewal_interval_);
-  if (status.ok() || IsRetriable(status) || lock.outcome) return;
+  lock.renew_at =
+      std::min(lock.renew_at, now + (result.ok() ? renewal_interval_ : kPartitionPause));
+  if (result.ok()) lock.expires_at = now + renewal_interval_ * 3;
+  if (ErrorCodeOf(result) == v1::INVALID_RECORD_STATE) lock.expires_at = now;
+  *lock.is_lost = now >= lock.expires_at;
+  if (result.ok() || IsRetriable(result) || lock.outcome || !Reads(lock.record.first)) return;
   // The lock may still exist, because the group may only forbid renewals.
   lock.renew_at = MonotonicTime::Never();
   const auto& [partition, offset] = lock.record;
   LOG(WARNING) << "cannot renew the lock of offset " << offset << " of "
                << TopicPartition{partitions_.at(partition), partition.second}
-               << ", so another worker may get the job: " << Describe(status);
+               << ", so another worker may get the job: " << Describe(result);
 }
 
 void SessionLedger::StreamEnded() {
@@ -161,8 +238,6 @@ void SessionLedger::StreamEnded() {
   for (auto next = locks_.begin(); next != locks_.end();) {
     auto& [id, lock] = *next++;
     lock.is_repeated |= std::exchange(lock.is_sent, false);
-    // A renewal may have been lost, too.
-    if (lock.outcome || lock.renew_at != MonotonicTime::Never()) unsent_.insert(id);
     if (!IsCurrent(id)) Complete(id, LockLost());
   }
 }
@@ -170,10 +245,13 @@ void SessionLedger::StreamEnded() {
 void SessionLedger::Tick(MonotonicTime now) {
   for (auto next = locks_.begin(); next != locks_.end();) {
     auto& [id, lock] = *next++;
-    if (!lock.outcome && lock.renew_at <= now) {
+    const bool needs_result = lock.outcome || lock.done;
+    if (now >= lock.expires_at) *lock.is_lost = true;
+    if (needs_result && !lock.is_sent) unsent_.insert(id);
+    if (!needs_result && lock.renew_at <= now) {
       lock.renew_at = now + renewal_interval_;
       unsent_.insert(id);
-    } else if (lock.outcome && lock.deadline <= now) {
+    } else if (needs_result && lock.deadline <= now) {
       Complete(id, MakeError(v1::REQUEST_TIMED_OUT, "broker ", leader_.value(),
                              " has not confirmed the acknowledgement in time"));
     }
@@ -209,9 +287,11 @@ void SessionLedger::Lose(JobId id) {
 void SessionLedger::Complete(JobId id, absl::Status status) {
   Lock& lock = locks_.at(id);
   if (!status.ok() && lock.is_repeated) {
-    status = MakeError(v1::NETWORK_EXCEPTION, "the stream to broker ", leader_.value(),
-                       " broke, so it is unknown whether the acknowledgement is stored");
+    status = MakeError(v1::NETWORK_EXCEPTION,
+                       "the stream broke or the leader changed, so it is unknown whether the "
+                       "acknowledgement is stored");
   }
+  *lock.is_lost = !status.ok();
   if (lock.done) output_.results.emplace_back(std::move(lock.done), std::move(status));
   if (IsCurrent(id)) current_.erase(lock.record);
   unsent_.erase(id);

@@ -2,7 +2,9 @@
 #define CONCLAVE_CLIENT_SHARE_SESSION_LEDGER_H_
 
 #include <cstdint>
+#include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -32,19 +34,26 @@ class SessionLedger {
     std::vector<std::pair<AcknowledgementDone, absl::Status>> results;
     std::vector<std::pair<TopicPartition, absl::Status>> partition_errors;
     int64_t last_job_id = 0;
+    // See v1::ShareSessionResponse.discards_records.
+    bool discards_records = false;
   };
 
   // `output` must outlive the ledger.
   SessionLedger(BrokerId leader, Output& output) : leader_(leader), output_(output) {}
 
-  // Sets the partitions to read from this leader. The member loses its record locks in all other
-  // partitions.
+  // Sets the partitions to read from this leader.
   void SetPartitions(const Partitions& partitions);
   bool Reads(const PartitionKey& partition) const { return partitions_.contains(partition); }
+  // Passes the locks in other partitions to the ledgers of their new leaders. A lock is lost if
+  // `find` returns nullptr.
+  void MoveLocks(const std::function<SessionLedger*(const PartitionKey&)>& find);
   bool Holds(JobId id) const { return locks_.contains(id); }
   // Queues the acknowledgement of a job. Call it once for each job, and only while Holds(id) is
   // true.
   void Acknowledge(JobId id, JobOutcome outcome, MonotonicTime deadline, AcknowledgementDone done);
+
+  // Announces that the member will run a held job alone. The job may start when `done` gets OK.
+  void AnnounceAlone(JobId id, MonotonicTime deadline, AcknowledgementDone done);
 
   // Returns the next request for the leader, if one is needed. `credit` is the number of records
   // that the leader should be allowed to send; nullopt stops its deliveries.
@@ -71,8 +80,12 @@ class SessionLedger {
     RecordKey record;
     int32_t delivery_count = 0;
     MonotonicTime renew_at;
+    MonotonicTime expires_at;
+    int64_t timestamp_ms = 0;
+    // See Job::IsLockLost().
+    std::shared_ptr<std::atomic<bool>> is_lost = std::make_shared<std::atomic<bool>>();
     // This field and the following fields describe the acknowledgement, if the application has made
-    // one.
+    // one. `done` without `outcome` belongs to AnnounceAlone().
     std::optional<JobOutcome> outcome = {};
     AcknowledgementDone done = {};
     MonotonicTime deadline = {};
@@ -85,6 +98,9 @@ class SessionLedger {
   void AddAcknowledgement(JobId id, v1::ShareSessionRequest& request);
   void ApplyDelivery(v1::ShareDelivery& delivery, MonotonicTime now);
   void ApplyResult(const v1::ShareAcknowledgementResult& result, MonotonicTime now);
+  void AddJob(const PartitionKey& partition, v1::Record record, const v1::AcquiredRecords& range,
+              MonotonicTime now);
+  void ApplyRenewal(Lock& lock, const absl::Status& result, MonotonicTime now);
   std::vector<JobId> HeldIn(const PartitionKey& partition) const;
   bool IsCurrent(JobId id) const;
   // Forgets a lock. An acknowledgement that is under way still waits for its result.
@@ -103,7 +119,8 @@ class SessionLedger {
   std::map<RecordKey, JobId> current_;
   // The jobs whose acknowledgement or renewal belongs into the next message.
   std::set<JobId> unsent_;
-  Duration renewal_interval_;
+  Duration renewal_interval_ = Duration::Seconds(1);
+  bool has_locks_to_move_ = false;
   int32_t credit_ = 0;
   bool is_ending_credit_ = false;
 };

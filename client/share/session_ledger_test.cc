@@ -87,12 +87,30 @@ TEST_F(SessionLedgerTest, DoesNotRepeatAReturnAfterTheNextDelivery) {
   EXPECT_TRUE(ledger_.Holds(JobId(3)));
 }
 
-TEST_F(SessionLedgerTest, AnErrorEndsTheLocksAndPausesThePartition) {
+TEST_F(SessionLedgerTest, ItsLocksAndAcknowledgementsMoveToTheNextLeader) {
   Accept(1);
+  Answer(ledger_.TakeRequest(0, now_).value().acknowledgements(0), v1::NOT_LEADER_OR_FOLLOWER);
   Deliver(0, v1::NOT_LEADER_OR_FOLLOWER);
-  EXPECT_EQ(Results(), std::vector{v1::INVALID_RECORD_STATE});
   EXPECT_FALSE(ledger_.TakeRequest(0, now_));
-  EXPECT_EQ(ledger_.TakeRequest(0, now_ + Duration::Seconds(1)).value().added(0).held_size(), 0);
+  SessionLedger next(BrokerId(2), output_);
+  next.SetPartitions({{{topic_, PartitionIndex(0)}, "t"}});
+  ledger_.SetPartitions({});
+  ledger_.MoveLocks([&](const auto&) { return &next; });
+  EXPECT_TRUE(ledger_.is_unused() && Results().empty());
+  const auto sent = next.TakeRequest(0, now_).value().acknowledgements();
+  EXPECT_EQ(sent.at(0).ranges(0).type(), v1::ACKNOWLEDGE_TYPE_ACCEPT);
+  EXPECT_EQ(sent.at(1).ranges(0).type(), v1::ACKNOWLEDGE_TYPE_RENEW);
+}
+
+TEST_F(SessionLedgerTest, AJobLearnsThatItsLockIsLost) {
+  EXPECT_FALSE(output_.jobs[0].IsLockLost());
+  ledger_.Tick(now_ + Duration::Seconds(3));
+  EXPECT_TRUE(output_.jobs[0].IsLockLost());
+  const auto sent = ledger_.TakeRequest(0, now_).value().acknowledgements();
+  Answer(sent.at(0), v1::NONE);
+  Answer(sent.at(1), v1::INVALID_RECORD_STATE);
+  EXPECT_FALSE(output_.jobs[0].IsLockLost());
+  EXPECT_TRUE(output_.jobs[1].IsLockLost());
 }
 
 TEST_F(SessionLedgerTest, RenewsLocksAndFailsOverdueAcknowledgements) {

@@ -53,12 +53,11 @@ ShareConsumer::~ShareConsumer() { executor_.Cancel(timer_); }
 
 void ShareConsumer::Acknowledge(JobId id, JobOutcome outcome, AcknowledgementDone done) {
   executor_.CheckCurrent();
-  const std::optional<BrokerId> leader = jobs_.Finish(id);
-  if (!leader || close_deadline_) {
+  if (!jobs_.Finish(id, outcome, executor_.clock().Now()) || close_deadline_) {
     output_.results.emplace_back(
         std::move(done),
         MakeError(v1::INVALID_REQUEST, "acknowledge each job once, and before Close()"));
-  } else if (SessionLedger* ledger = LedgerOf(*leader, id)) {
+  } else if (SessionLedger* ledger = LedgerOf(id)) {
     ledger->Acknowledge(id, outcome, executor_.clock().Now() + options_.timeout, std::move(done));
   } else {
     output_.results.emplace_back(std::move(done), SessionLedger::LockLost());
@@ -104,24 +103,16 @@ void ShareConsumer::WakeAt(MonotonicTime when) {
 void ShareConsumer::Serve() {
   const MonotonicTime now = executor_.clock().Now();
   if (membership_.has_joined() && std::exchange(needs_placement_, false)) PlacePartitions();
+  MoveLocks();
   const bool is_out_of_time = close_deadline_ && now >= *close_deadline_;
   if (now >= tick_at_ || is_out_of_time) {
     tick_at_ = now + kLedgerTick;
     for (const auto& [leader, connection] : connections_) connection->ledger().Tick(now);
   }
   HandleOutput(now);
-  while (std::optional<Job> job = jobs_.Start(now)) {
-    if (LedgerOf(job->leader, job->id) == nullptr) {
-      jobs_.Finish(job->id);
-    } else {
-      callbacks_.on_job(*std::move(job));
-    }
-  }
-  for (const Job& job : jobs_.TakeSurplus(now)) {
-    // If a return fails, the leader delivers the record again anyway.
-    if (SessionLedger* ledger = LedgerOf(job.leader, job.id))
-      ledger->Acknowledge(job.id, JobOutcome::Return(), now + options_.timeout, nullptr);
-  }
+  while (std::optional<Job> job = jobs_.Start(now))
+    StartJob(*std::move(job), /*is_announced=*/false);
+  for (const Job& job : jobs_.TakeSurplus(now)) GiveBack(job);
   Flush(now);
   if (closed_) ContinueClosing(now);
   WakeAt(jobs_.NextDeadline(now));
@@ -172,6 +163,7 @@ ShareConnection& ShareConsumer::ConnectionTo(BrokerId leader) {
   v1::ShareSessionOptions session;
   session.set_group(options_.group);
   session.set_member_id(member_id());
+  session.set_is_worker(true);
   session.set_starts_at_earliest(options_.starts_at_earliest);
   const auto changed = [this, leader](const absl::Status& status) {
     Wake();
@@ -184,13 +176,49 @@ ShareConnection& ShareConsumer::ConnectionTo(BrokerId leader) {
   return *connection;
 }
 
-SessionLedger* ShareConsumer::LedgerOf(BrokerId leader, JobId id) {
-  const auto found = connections_.find(leader);
-  if (found == connections_.end() || !found->second->ledger().Holds(id)) return nullptr;
-  return &found->second->ledger();
+SessionLedger* ShareConsumer::LedgerOf(JobId id) {
+  for (const auto& [leader, connection] : connections_) {
+    if (connection->ledger().Holds(id)) return &connection->ledger();
+  }
+  return nullptr;
+}
+
+void ShareConsumer::MoveLocks() {
+  const auto find = [this](const SessionLedger::PartitionKey& partition) -> SessionLedger* {
+    for (const auto& [leader, connection] : connections_) {
+      if (connection->ledger().Reads(partition)) return &connection->ledger();
+    }
+    return nullptr;
+  };
+  for (const auto& [leader, connection] : connections_) connection->ledger().MoveLocks(find);
+}
+
+void ShareConsumer::StartJob(Job job, bool is_announced) {
+  const MonotonicTime now = executor_.clock().Now();
+  SessionLedger* ledger = LedgerOf(job.id);
+  if (ledger == nullptr || job.IsLockLost() || jobs_.is_draining()) {
+    jobs_.Finish(job.id, JobOutcome::Return(), now);
+    return GiveBack(job);
+  }
+  if (!job.runs_alone || is_announced) return callbacks_.on_job(std::move(job));
+  // After an error, the ledger has forgotten the job, so it does not start.
+  ledger->AnnounceAlone(job.id, now + options_.timeout,
+                        [this, job](const absl::Status&) { StartJob(job, /*is_announced=*/true); });
+}
+
+// If a return fails, the leader delivers the record again anyway.
+void ShareConsumer::GiveBack(const Job& job) {
+  const MonotonicTime now = executor_.clock().Now();
+  if (SessionLedger* ledger = LedgerOf(job.id))
+    ledger->Acknowledge(job.id, jobs_.ReturnOf(job, now), now + options_.timeout, nullptr);
 }
 
 void ShareConsumer::HandleOutput(MonotonicTime now) {
+  LOG_IF(WARNING, output_.discards_records && !std::exchange(has_warned_of_discards_, true))
+      << "share group \"" << options_.group
+      << "\" has no topic for dead letters, so it discards jobs that fail. To keep them, run: "
+         "conclave queue create "
+      << options_.group << " --topic " << options_.topics.front();
   for (Job& job : std::exchange(output_.jobs, {})) jobs_.Add(std::move(job), now);
   for (const auto& [partition, error] : std::exchange(output_.partition_errors, {})) {
     const v1::Error details = ErrorFromStatus(error);

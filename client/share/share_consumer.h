@@ -61,8 +61,8 @@ class ShareConsumer {
   void Drain();
 
   // Calls Drain(), waits for the results of all acknowledgements, and leaves the group. Jobs that
-  // are still running count as failed. `done` gets an error if the coordinator has not confirmed
-  // the leave, or if this is a second call.
+  // are still running are retried as after a crash. `done` gets an error if the coordinator has not
+  // confirmed the leave, or if this is a second call.
   void Close(absl::AnyInvocable<void(absl::Status)> done);
 
  private:
@@ -73,7 +73,11 @@ class ShareConsumer {
   void CheckTopic(const std::string& name);
   ShareConnection& ConnectionTo(BrokerId leader);
   // Returns the session state that holds the job's lock; nullptr if the member has lost the lock.
-  SessionLedger* LedgerOf(BrokerId leader, JobId id);
+  SessionLedger* LedgerOf(JobId id);
+  void MoveLocks();
+  // Passes a job to the application. For a job that runs alone, the leader must know that first.
+  void StartJob(Job job, bool is_announced);
+  void GiveBack(const Job& job);
   void HandleOutput(MonotonicTime now);
   void Flush(MonotonicTime now);
   void ContinueClosing(MonotonicTime now);
@@ -96,6 +100,7 @@ class ShareConsumer {
   std::map<BrokerId, std::unique_ptr<ShareConnection>> connections_;
   // The missing topics about which the consumer has warned.
   std::set<std::string> missing_topics_;
+  bool has_warned_of_discards_ = false;
   bool needs_placement_ = false;
   bool is_serve_posted_ = false;
   MonotonicTime tick_at_;

@@ -63,12 +63,12 @@ TEST_F(ShareConsumerTest, KeepsItsLockAfterAnExpiredLogin) {
   EXPECT_EQ(Accept(jobs_.at(0).id), v1::INVALID_REQUEST);
 }
 
-TEST_F(ShareConsumerTest, FollowsANewLeaderAndReportsTheLostLock) {
+TEST_F(ShareConsumerTest, FollowsANewLeaderWithItsLock) {
   Start(1);
   const int next = jobs_.at(0).leader.value() % 3 + 1;
   cluster_.world().MoveLeader("t", 0, next);
   cluster_.RunFor(Duration::Seconds(6));
-  EXPECT_EQ(Accept(jobs_.at(0).id), v1::INVALID_RECORD_STATE);
+  EXPECT_EQ(Accept(jobs_.at(0).id), v1::NONE);
   EXPECT_EQ(jobs_.at(1).leader, BrokerId(next));
 }
 

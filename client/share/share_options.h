@@ -20,8 +20,7 @@ struct ShareOptions {
   // The number of jobs that the application works on at the same time; 1 to 10,000.
   size_t concurrency = 1;
   // The number of further jobs that the member asks for in advance; at most 10,000. This saves a
-  // round trip for each job. If the process crashes, each prefetched job uses up a delivery
-  // attempt, too.
+  // round trip for each job. If the process crashes, each prefetched job must run alone afterwards.
   size_t prefetch = 0;
   // The member gives back jobs that it could not start within this time, so that other members can
   // do them.

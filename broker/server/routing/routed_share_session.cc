@@ -100,7 +100,8 @@ void RoutedShareSession::OnResponse(int shard, share_methods::SessionResponse re
     Announce({}, requests);
     Send(std::move(requests));
   }
-  if (message.credit_has_ended() || !message.deliveries().empty() || !message.results().empty())
+  if (message.credit_has_ended() || message.discards_records() || !message.deliveries().empty() ||
+      !message.results().empty())
     stream_->Send(response);
   waiting_.insert(shard);
   if (stream_->pending_bytes() == 0) OnDrained();

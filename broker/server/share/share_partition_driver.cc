@@ -1,6 +1,7 @@
 #include "broker/server/share/share_partition_driver.h"
 
 #include <algorithm>
+#include <cstddef>
 #include <utility>
 
 #include "broker/server/share/progress_claim.h"
@@ -81,7 +82,15 @@ void SharePartitionDriver::Wake(share::SessionId session) {
 void SharePartitionDriver::Acknowledge(share::SessionId session,
                                        std::vector<share::Acknowledgement> acknowledgements,
                                        bool ignores_finished, Done done) {
-  const bool is_worker = members_.Find(session)->name.is_worker;
+  constexpr size_t kMaxEarlyRequests = 2000;
+  const SharePartitionMembers::Member* member = members_.Find(session);
+  const bool is_worker = member != nullptr && member->name.is_worker;
+  if (!state_ && failure_.ok() && is_worker && acknowledgements.size() == 1 &&
+      early_requests_.size() < kMaxEarlyRequests) {
+    return early_requests_.push_back(std::bind_front(&SharePartitionDriver::Acknowledge, this,
+                                                     session, acknowledgements, ignores_finished,
+                                                     done));
+  }
   if (!state_ || hand_over_until_ != MonotonicTime::Never()) return done(LocksUnknown(is_worker));
   for (share::Acknowledgement& each : acknowledgements) {
     if (each.type == share::Acknowledgement::Type::kRenew && !config_.allows_renewal)
@@ -177,6 +186,7 @@ void SharePartitionDriver::RunOrClose() {
     state_->Close();
     ReportResults();
   }
+  for (const auto& request : std::exchange(early_requests_, {})) request();
   members_.Close(failure_);
   std::exchange(on_closed_, nullptr)();
 }
@@ -207,6 +217,7 @@ absl::Status SharePartitionDriver::Run() {
   state_->SetReadable(PositionInLog(*leader, leader->reader().start()),
                       leader->ReadLimit(config_.read_committed));
   state_->Tick(now);
+  for (const auto& request : std::exchange(early_requests_, {})) request();
   dispatcher_->Dispatch(*leader, now);
   if (dead_letters_->NeedsApproval() && members_.HasAuthorizedMember()) dead_letters_->Approve();
   dead_letters_->Advance(*leader);

@@ -108,6 +108,8 @@ class SharePartitionDriver {
   std::optional<DeadLetterWriter> dead_letters_;
   share::RequestId last_request_;
   std::map<share::RequestId, Done> requests_;
+  // The acknowledgements of workers that have arrived before the progress.
+  std::vector<std::function<void()>> early_requests_;
   Offset stored_start_;
   bool is_storing_ = false;
   int seconds_without_members_ = 0;

@@ -50,6 +50,12 @@ void ShareSession::OnMessage(v1::ShareSessionRequest request) {
   // The partitions run in later tasks, so they see the whole request. Waking them first keeps the
   // acknowledged partition from always taking the new credit.
   if (request.credit() > 0) Grant(request);
+  // A worker warns at its start if its group discards records.
+  if (request.open().is_worker()) {
+    response_.message.set_discards_records(
+        settings_.Get(context_.image, options_->group()).dead_letter_topic.empty());
+    ScheduleFlush();
+  }
   for (const v1::ShareSessionPartition& partition : request.added()) {
     if (const absl::Status added = Add(partition); !added.ok())
       AddError(partition.topic_id(), partition.partition(), added);
@@ -288,10 +294,10 @@ void ShareSession::Flush() {
     if (!is_part_) credit_->End();
     message.set_credit_has_ended(true);
   }
-  if (message.credit_has_ended() || !message.results().empty() || !message.deliveries().empty()) {
+  if (message.credit_has_ended() || message.discards_records() || !message.results().empty() ||
+      !message.deliveries().empty()) {
     const ShareGroupConfig& config = settings_.Get(context_.image, options_->group());
     message.set_lock_duration_ms(static_cast<int32_t>(config.lock_duration.milliseconds()));
-    message.set_discards_records(config.dead_letter_topic.empty());
     response_bytes_ = 0;
     stream_->Send(std::exchange(response_, {}));
   }

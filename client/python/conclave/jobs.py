@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+import math
+import time
+from dataclasses import dataclass, field
 from typing import Literal
 
 from conclave._base import arguments
@@ -13,11 +15,27 @@ Outcome = Literal["accept", "release", "reject", "return"]
 """A returned job was not tried, or was interrupted. Its delivery does not count."""
 
 
+@dataclass(slots=True)
+class LockTime:
+    """The value of time.monotonic() at which the lock of a job ends. Each renewal raises it."""
+    end: float = math.inf
+
+
 @dataclass(frozen=True, slots=True)
 class Job(Record):
     """One delivery of a record to a worker."""
     delivery_count: int = 1
-    """This is 1 for the first delivery. A number can repeat after a change of the leader."""
+    """This is 1 for the first delivery. A number can repeat after a crash of a worker or a change
+    of the leader."""
+    runs_alone: bool = False
+    """True if a worker has crashed while it held this record. No other job runs meanwhile."""
+    lock_time: LockTime = field(default_factory=LockTime, repr=False, compare=False)
+
+    @property
+    def lock_is_lost(self) -> bool:
+        """True if the leader has refused to renew the lock, or has not renewed it in time. Another
+        worker may then run the job, so a long job should stop."""
+        return time.monotonic() >= self.lock_time.end
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,7 +48,8 @@ class JobResult:
 
 
 class Reject(Exception):
-    """A handler raises this if its job can never succeed. The job becomes a dead letter at once."""
+    """A handler raises this if its job can never succeed. The job becomes a dead letter at once,
+    with the text of the exception."""
 
 
 class Release(Exception):

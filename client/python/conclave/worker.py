@@ -9,6 +9,7 @@ import inspect
 import os
 import queue
 import threading
+import traceback
 from typing import Any, Awaitable, Callable, Iterable, Iterator, Literal
 
 from conclave._base import arguments
@@ -49,7 +50,7 @@ class Worker:
           user's file, if there is one (see ClientConfig.load).
         concurrency: the number of jobs that run at the same time.
         prefetch: the number of further jobs that the worker asks for in advance. This saves a round
-          trip for each job. If the process crashes, these jobs lose an attempt, too.
+          trip for each job. If the process crashes, each of them must run alone afterwards.
         max_wait: the worker returns jobs that it could not start within this time.
         start: where the group starts if it has neither progress nor share.auto.offset.reset.
         timeout: the time limit for joining the group, for each acknowledgement, and for closing.
@@ -153,7 +154,7 @@ class Worker:
     def _attempt(self, lock: Lock) -> Iterator[None]:
         """Acknowledges the job according to the way in which the block ends."""
         outcome: Outcome = "release"
-        delay = None
+        delay, text = None, ""
         try:
             yield
             outcome = "accept"
@@ -162,17 +163,19 @@ class Worker:
         except Reject as reject:
             if reject.args:
                 log.warning("%s is rejected: %s", position_of(lock.job), reject)
-            outcome = "reject"
+            outcome, text = "reject", str(reject)
         except Release as release:
             delay = release.delay
-        except Exception:
-            log.exception("attempt %d at %s has failed", lock.job.delivery_count,
-                          position_of(lock.job))
         except BaseException as error:
-            # The job may be the cause of sys.exit(), so that attempt counts.
-            outcome = "release" if isinstance(error, SystemExit) else "return"
-            self._interrupt(error)
-        self._loop.post(self._loop.core.acknowledge, lock, outcome, delay)
+            text = traceback.format_exception_only(error)[-1].strip()
+            if _stops_program(error):
+                # The job may be the cause of sys.exit(), so that attempt counts.
+                outcome = "release" if isinstance(error, SystemExit) else "return"
+                self._interrupt(error)
+            else:
+                log.exception("attempt %d at %s has failed", lock.job.delivery_count,
+                              position_of(lock.job))
+        self._loop.post(self._loop.core.acknowledge, lock, outcome, delay, text)
 
     def _interrupt(self, error: BaseException) -> None:
         self._interruption = self._interruption or error
@@ -186,6 +189,16 @@ class Worker:
             raise self._interruption
         if not self._loop.is_closed():
             raise self._loop.refused()
+
+
+def _stops_program(error: BaseException) -> bool:
+    """Returns false if an exception of a handler only means that its job has failed."""
+    if isinstance(error, asyncio.CancelledError):
+        # A handler also gets this exception if it awaits a task that somebody has cancelled.
+        with contextlib.suppress(RuntimeError):
+            task = asyncio.current_task()
+            return task is not None and task.cancelling() > 0
+    return isinstance(error, (KeyboardInterrupt, SystemExit, GeneratorExit))
 
 
 def _next_of(jobs: queue.SimpleQueue[Lock | None]) -> Lock | None:

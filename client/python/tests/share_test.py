@@ -65,10 +65,17 @@ class ShareTest(unittest.TestCase):
         self.assertEqual([jobs.start(0), jobs.start(0)], [near, None])
         self.assertEqual([jobs.take_surplus(0.1), jobs.take_surplus(0.2)], [[], [far]])
         self.assertIsNone(jobs.credit_for(2, 2, 5))
-        jobs.finish()
+        jobs.finish(near, 5)
         for now, expected in ((5, [0, 1]), (6, [1, 1])):
             jobs.take_surplus(now)
             self.assertEqual([jobs.credit_for(leader, 2, now) for leader in (1, 2)], expected)
+
+    def test_a_lock_moves_to_the_next_leader(self):
+        lock, successor = self.deliver(3), self.new_ledger(2)
+        self.ledger.set_partitions({})
+        self.ledger.move_locks([self.ledger, successor])
+        self.assertTrue(self.ledger.is_unused() and successor.holds(lock))
+        self.assertEqual([each.id for each in successor.take_request(0, 0).acknowledgements], [lock.id + 1])
 
     def test_wrong_use(self):
         async def handle(_):

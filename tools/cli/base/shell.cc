@@ -40,7 +40,8 @@ absl::StatusOr<pid_t> SpawnShell(const std::string& command, const ShellOptions&
   posix_spawnattr_t attributes;
   posix_spawnattr_init(&attributes);
   posix_spawnattr_setsigdefault(&attributes, &signals);
-  posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGDEF);
+  posix_spawnattr_setflags(
+      &attributes, POSIX_SPAWN_SETSIGDEF | (options.has_own_group ? POSIX_SPAWN_SETPGROUP : 0));
   posix_spawn_file_actions_t actions;
   posix_spawn_file_actions_init(&actions);
   int error = 0;
@@ -48,6 +49,8 @@ absl::StatusOr<pid_t> SpawnShell(const std::string& command, const ShellOptions&
     error = posix_spawn_file_actions_adddup2(&actions, options.input, STDIN_FILENO);
   if (error == 0 && options.output != STDOUT_FILENO)
     error = posix_spawn_file_actions_adddup2(&actions, options.output, STDOUT_FILENO);
+  if (error == 0 && options.errors != STDERR_FILENO)
+    error = posix_spawn_file_actions_adddup2(&actions, options.errors, STDERR_FILENO);
   pid_t pid = 0;
   if (error == 0) {
     error = posix_spawn(&pid, "/bin/sh", &actions, &attributes, PointersTo(arguments).data(),

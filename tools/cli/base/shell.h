@@ -14,10 +14,13 @@ namespace conclave::tools {
 struct ShellOptions {
   // The shell gets these variables in addition to the environment of this process.
   std::map<std::string, std::string> variables = {};
-  // The file descriptors that become the shell's stdin and stdout.
+  // The file descriptors that become the shell's stdin, stdout and stderr.
   int input = STDIN_FILENO;
   int output = STDOUT_FILENO;
+  int errors = STDERR_FILENO;
   bool only_checks_syntax = false;
+  // If true, the shell leads a new process group, so that its signals do not reach this process.
+  bool has_own_group = false;
 };
 
 // Starts a command with /bin/sh. The caller must wait for the process. Thread-safe.

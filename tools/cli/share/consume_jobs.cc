@@ -8,6 +8,7 @@
 #include <thread>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "client/blocking/job_runner.h"
 #include "common/base/error/error.h"
 #include "common/base/executor/mutex.h"
@@ -24,10 +25,6 @@ namespace {
 using client::Job;
 using client::JobOutcome;
 
-// After this many failures in a row, the program itself is probably broken. The worker then pauses
-// after each failure, so that it does not use up the attempts of a whole queue.
-constexpr int64_t kFailuresBeforePause = 10;
-constexpr std::chrono::seconds kFailurePause(1);
 // A signal for both may end the program this long before it reaches the worker.
 constexpr std::chrono::milliseconds kSignalDelay(100);
 
@@ -85,32 +82,35 @@ class JobCommand {
   }
 
   JobOutcome Execute(const Job& job) {
-    const absl::StatusOr<int> code = program_.Run(job, InputOf(job));
-    if (!code.ok()) {
+    const auto result = program_.Run(job, InputOf(job), [&] {
+      // The terminal sends Ctrl+C only to this process.
+      if (stop_.received() == SIGINT) return SIGINT;
+      return arguments_.stops_on_lost_lock && job.IsLockLost() ? SIGTERM : 0;
+    });
+    if (!result.ok()) {
       left_ = 0;
       const MutexLock lock(mutex_);
-      program_error_.Update(code.status());
+      program_error_.Update(result.status());
       // A program may be missing only for this job, which must not stop every worker for ever.
-      return ErrorCodeOf(code.status()) == v1::RESOURCE_NOT_FOUND ? JobOutcome::Release()
-                                                                  : JobOutcome::Return();
+      return ErrorCodeOf(result.status()) == v1::RESOURCE_NOT_FOUND
+                 ? JobOutcome::Fail(std::string(result.status().message()))
+                 : JobOutcome::Return();
     }
-    if (*code == 0) {
-      failures_ = 0;
-      return JobOutcome::Accept();
-    }
-    // Ctrl+C also reaches the program. That is not the fault of the job.
-    if (*code == ExitCodeForSignal(SIGINT) || *code == ExitCodeForSignal(SIGTERM))
+    const int code = result->code;
+    if (code == 0) return JobOutcome::Accept();
+    // A supervisor may signal the program together with the worker. That is not the fault of the
+    // job.
+    if (code == ExitCodeForSignal(SIGINT) || code == ExitCodeForSignal(SIGTERM))
       std::this_thread::sleep_for(kSignalDelay);
-    if (stop_.received() != 0 && *code == ExitCodeForSignal(stop_.received()))
+    if (stop_.received() != 0 && code == ExitCodeForSignal(stop_.received()))
       return JobOutcome::Return();
     LOG(WARNING) << "attempt " << job.delivery_count << " at " << ToString(job)
-                 << " has ended with the code " << *code << "; the job is "
-                 << (*code == kRejectExitCode
-                         ? "rejected"
-                         : "released, and comes again if it has attempts left");
-    if (*code == kRejectExitCode) return JobOutcome::Reject();
-    if (++failures_ > kFailuresBeforePause) std::this_thread::sleep_for(kFailurePause);
-    return JobOutcome::Release();
+                 << " has ended with the code " << code << "; the job is "
+                 << (code == kRejectExitCode ? "rejected"
+                                             : "released, and comes again if it has attempts left");
+    const std::string error = absl::StrCat(
+        "exit code ", code, result->last_error.empty() ? "" : ": ", result->last_error);
+    return code == kRejectExitCode ? JobOutcome::Reject(error) : JobOutcome::Fail(error);
   }
 
   std::string InputOf(const Job& job) const {
@@ -139,7 +139,6 @@ class JobCommand {
   std::optional<RecordOutput> output_;
   // The number of jobs that may still start.
   std::atomic<int64_t> left_;
-  std::atomic<int64_t> failures_ = 0;
   std::atomic<bool> has_unconfirmed_jobs_ = false;
   Mutex mutex_;
   absl::Status program_error_ ABSL_GUARDED_BY(mutex_);

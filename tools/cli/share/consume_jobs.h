@@ -21,6 +21,8 @@ struct JobArguments {
   std::string program;
   int32_t concurrency = 1;
   int32_t prefetch = 0;
+  // If true, the command of --exec gets SIGTERM when its job loses the lock.
+  bool stops_on_lost_lock = false;
   // The number of deliveries after which the command ends.
   std::optional<int64_t> count;
   // The template that formats each record for stdout or for the --exec command; nullopt for JSON.

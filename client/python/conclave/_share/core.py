@@ -63,7 +63,7 @@ class WorkerCore:
         self._failure: ConclaveError | None = None
         self._join_deadline = time.monotonic() + options.timeout
         self._close_deadline: float | None = None
-        self._is_serve_posted = False
+        self._is_serve_posted = self._has_warned_of_discards = False
         self._timer: asyncio.TimerHandle | None = None
         self._tick_at = self._flushed_at = self._trouble_until = self._warn_at = -math.inf
         self._metadata = MetadataCache(options.bootstrap, loop, self._place_partitions)
@@ -74,9 +74,10 @@ class WorkerCore:
         self._heartbeats = loop.spawn(self._membership.run())
         loop.spawn(self._refresh_regularly())
 
-    def acknowledge(self, lock: Lock, outcome: Outcome, delay: float | None) -> None:
-        self._jobs.finish()
-        lock.ledger.acknowledge(lock, outcome, delay, time.monotonic() + self._options.timeout)
+    def acknowledge(self, lock: Lock, outcome: Outcome, delay: float | None, error: str = "") -> None:
+        now, lock.error = time.monotonic(), error
+        lock.ledger.acknowledge(lock, outcome, delay, now + self._options.timeout)
+        self._jobs.finish(lock, now)
         self._wake()
 
     def drain(self) -> None:
@@ -117,20 +118,40 @@ class WorkerCore:
     def _serve(self) -> None:
         self._is_serve_posted = False
         now = time.monotonic()
+        ledgers = [connection.ledger for connection in self._connections.values()]
+        for ledger in ledgers:
+            ledger.move_locks(ledgers)
         if now >= self._tick_at:
             self._tick_at = now + _TICK
-            for connection in self._connections.values():
-                connection.ledger.tick(now)
+            for ledger in ledgers:
+                ledger.tick(now)
         self._handle_output()
         while lock := self._jobs.start(now):
-            self._deliver(lock)
+            self._start_job(lock, is_announced=False)
         for lock in self._jobs.take_surplus(now):
-            lock.ledger.acknowledge(lock, "return", None, now + self._options.timeout)
+            lock.ledger.acknowledge(lock, "return", self._jobs.refusal_time(lock, now),
+                                    now + self._options.timeout)
         self._flush(now)
         self._remove_connections(now)
         self._wake_at(self._jobs.next_deadline(now))
 
+    def _start_job(self, lock: Lock, is_announced: bool) -> None:
+        """Passes a job to the program. For a job that runs alone, the leader must know that first."""
+        if not lock.ledger.holds(lock) or lock.job.lock_is_lost or self._jobs.is_draining:
+            self.acknowledge(lock, "return", None)
+        elif lock.job.runs_alone and not is_announced:
+            lock.ledger.announce_alone(lock, time.monotonic() + self._options.timeout)
+        else:
+            self._deliver(lock)
+
     def _handle_output(self) -> None:
+        if self._output.discards_records and not self._has_warned_of_discards:
+            self._has_warned_of_discards = True
+            log.warning('share group "%s" has no topic for dead letters, so it discards jobs that '
+                        "fail. To keep them, run: conclave queue create %s --topic %s",
+                        self._options.group, self._options.group, self._options.topics[0])
+        while self._output.announced:
+            self._start_job(self._output.announced.pop(), is_announced=True)
         for lock in self._output.locks:
             self._jobs.add(lock)
         self._output.locks.clear()
@@ -217,10 +238,10 @@ class WorkerCore:
     def _connect(self, leader: int, endpoint: str) -> None:
         if leader in self._connections:
             self._connections[leader].endpoint = endpoint
-        elif not self._jobs.is_draining:
+        elif self._close_deadline is None:
             options = messages.ShareSessionOptions(
                 group=self._options.group, member_id=self._membership.member_id,
-                starts_at_earliest=self._options.starts_at_earliest)
+                starts_at_earliest=self._options.starts_at_earliest, is_worker=True)
             self._connections[leader] = Connection(Ledger(leader, self._output), endpoint, options,
                                                    self._loop, self._wake, self._stream_failed)
 
