@@ -11,4 +11,4 @@ def send_mail(job):
     print("sent to", job.value.decode(), flush=True)  # Returning accepts the job.
 
 
-conclave.Worker(sys.argv[1], "mailers", ["mail"]).run(send_mail)
+conclave.Worker(sys.argv[1], "mail", ["mail"]).run(send_mail)

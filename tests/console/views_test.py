@@ -339,9 +339,21 @@ class ViewsTest(BrowserTest):
         self.cluster.must("produce", "jobs", stdin="0\n0\n65\n1\n0\n0\n0\n")
         self.cluster.must("consume", "jobs", "--share-group", "workers", "--count", 4, "--exec", "exit $(cat)")
         self.visit("/groups")
-        self.page.expect_row("workers", "share", "jobs", "4")
+        self.page.expect_row("workers", "queue", "jobs", "4")
         self.page.click("workers")
         self.page.wait(lambda: [row[1:4] + row[5:] for row in self.page.rows()] == [list("3012010")], "the queue has its numbers")
+
+    def test_a_queue_leads_to_its_dead_letters_and_a_redrive(self):
+        self.cluster.must("queue", "create", "letters")
+        self.cluster.must("produce", "letters", stdin="bad\n")
+        self.cluster.must("consume", "letters", "--share-group", "letters", "--count", 1, "--exec", "echo no address >&2; exit 65")
+        self.visit("/queues")
+        self.page.click("letters", "a.name")
+        self.page.expect_row("0:0", "bad", "exit code 65: no address")
+        self.page.click("Redrive all")
+        self.page.confirm("Send back")
+        queue = self.cluster.json("queue", "describe", "letters")
+        self.assertEqual((queue["dead_letters_left"], queue["lag"]), (0, 1))
 
     def test_a_growing_lag_has_a_trend(self):
         self.cluster.must("topic", "create", "growing")

@@ -93,6 +93,48 @@ class QueuesTest(unittest.TestCase):
         wait_until(lambda: f"{self.name} has discarded records" in self.cluster.cli("cluster", "health", "--output", "json").stdout,
                    "health warns")
 
+    def test_the_queue_commands(self):
+        def queue(verb, *options):
+            return self.cluster.json("queue", verb, self.name, *options)
+
+        self.assertEqual(queue("create", "--attempts", 1)["created_topics"], [self.name, self.dead])
+        self.assertEqual(queue("create")["created_topics"], [])
+        self.must("produce", self.name, stdin="a\nb\nc\n")
+        self.expect(waiting=3)
+        self.consume("--count", 3, "--exec", "echo no $(cat) >&2; kill 0")
+        self.expect(dead_letters=3)
+        self.assertEqual(queue("redrive", "--error", "no b")["sent"], {self.name: 1})
+        self.assertEqual([(it["id"], it["error"]) for it in queue("dead-letters")["dead_letters"]],
+                         [("0:0", "exit code 143: no a"), ("0:2", "exit code 143: no c")])
+        self.assert_fails(self.cluster.cli("queue", "redrive", self.name, "--id", "0:1"), "no dead letter")
+        self.assertRegex(self.cluster.cli("queue", "list").stdout, rf"{self.name} +0 +1 +0 +0 +2")
+        queue("redrive")
+        self.assertEqual((self.values(self.name), queue("describe")["dead_letters_left"]), (list("abcbac"), 0))
+        self.must("topic", "alter", self.name, "--partitions", 2)
+        self.produce(self.name, [{"value": "d", "partition": 1}])
+        self.expect(waiting=4)
+        exported = self.must("export", "--only", "group")
+        self.assert_fails(self.cluster.cli("queue", "delete", self.name), "unfinished jobs")
+        self.assertEqual([it["deleted"] for it in queue("delete", "--allow-deletion")["topics"]], [True, True])
+        self.assertIn(self.dead, self.must("apply", "/dev/stdin", stdin=exported))
+        wait_until(lambda: self.must("export", "--only", "group") == exported, "the settings are back")
+
+    def test_a_job_keeps_its_lock_at_a_new_leader(self):
+        self.create("a")
+        runs, may_end = [], threading.Event()
+        results = self.start_worker(lambda job: (runs.append(job), may_end.wait(TIMEOUT_S)), concurrency=2)
+        wait_until(lambda: runs, "the job runs")
+        locks = self.cluster.json("queue", "describe", self.name)["locks"]
+        self.assertEqual([it["member_id"] for it in locks], [it["member_id"] for it in self.described()["members"]])
+        other = 3 - self.admin.describe_topic(self.name).partitions[0].leader
+        self.must("topic", "reassign", self.name, "--to", other, "--replicas", 1)
+        wait_until(lambda: self.admin.describe_topic(self.name).partitions[0].leader == other, "the leader moves")
+        self.expect(locked=1)
+        self.assertEqual([job.lock_is_lost for job in runs], [False])
+        may_end.set()
+        wait_until(lambda: results, "the job is done")
+        self.assertEqual([(it.outcome, it.error) for it in results], [("accept", None)])
+
     def test_printing_and_administration(self):
         self.create("abcde")
         self.assertEqual(self.consume("--count", 2, "--prefetch", 10).stdout, "a\nb\n")
@@ -174,9 +216,9 @@ class QueuesTest(unittest.TestCase):
         wait_until(lambda: self.values(self.dead), "the dead letter is written")
         unnamed = "group", "redrive", self.name
         self.assertEqual(self.cluster.json(*unnamed, "--dry-run")["sent"], {other: 1})
-        self.assert_fails(self.cluster.cli(*unnamed), "with --to")
+        self.assert_fails(self.cluster.cli(*unnamed), "not in --to")
         self.assert_fails(self.cluster.cli(*unnamed, "--to", "typo", "--skip-invalid"), "check --to")
-        self.assert_fails(self.cluster.cli(*self.redrive()), "name no partition")
+        self.assert_fails(self.cluster.cli(*self.redrive()), "not in --to")
         self.assertEqual(self.values(other), ["old"])
 
     def test_redrive(self):
@@ -195,7 +237,7 @@ class QueuesTest(unittest.TestCase):
                                  letter("a", topic=self.dead)])
         self.assert_fails(self.cluster.cli(*self.redrive()), "differs from the original")
         self.assertEqual(self.values(self.name), list("ababa"))
-        self.assert_fails(self.cluster.cli(*self.redrive(), "--trust-copies"), "name no partition")
+        self.assert_fails(self.cluster.cli(*self.redrive(), "--trust-copies"), "not in --to")
         self.assertEqual([redrive("--skip-invalid"), redrive()], [0, 0])
         self.assertEqual(self.values(self.name), [*"ababa", "forged"])
 
@@ -290,7 +332,7 @@ class QueuesTest(unittest.TestCase):
         process = self.start_process(sys.executable, runfile("docs/examples/worker.py"), self.cluster.bootstrap,
                                      env=environment, stderr=subprocess.PIPE)
         self.assertEqual(process.stdout.readline(), "sent to ada@example.com\n")
-        self.name = "mailers"
+        self.name = "mail"
         self.expect(accepted=1, dead_letters=2)
         process.send_signal(signal.SIGINT)
         self.assertIn("attempt 3 at offset 2 of mail-0 has failed", process.communicate(timeout=TIMEOUT_S)[1])

@@ -25,6 +25,7 @@
 #include "tools/cli/link/commands.h"
 #include "tools/cli/node/commands.h"
 #include "tools/cli/produce/commands.h"
+#include "tools/cli/queue/commands.h"
 #include "tools/cli/quorum/commands.h"
 #include "tools/cli/restart/commands.h"
 #include "tools/cli/schemas/commands.h"
@@ -83,6 +84,7 @@ int main(int argc, char** argv) {
   AddProduceCommand(root, globals, run);
   AddConsumeCommand(root, globals, run);
   AddGroupCommands(root, globals, run);
+  AddQueueCommands(root, globals, run);
   AddTransactionCommands(root, globals, run);
   AddClientCommands(root, globals, run);
   AddConfigCommands(root, globals, run);

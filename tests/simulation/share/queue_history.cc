@@ -22,11 +22,40 @@ void QueueHistory::Delivered(ClaimId claim, SessionId session, const Delivery& d
     if (const auto old = locks_[claim].find(offset); old != locks_[claim].end()) {
       Require(!IsHeld(old->second, now), "two locks overlap", offset);
       Require(now >= old->second.retry_time, "a retry comes too early", offset);
-      Require(count == old->second.delivery_count + 1, "the delivery count is wrong", offset);
+      const int32_t step = count - old->second.delivery_count;
+      Require(step >= old->second.next_count.first && step <= old->second.next_count.second,
+              "the delivery count is wrong", offset);
     }
-    locks_[claim][offset] = {session, now + config_.lock_duration, count};
-    record.may_be_archived |= count == config_.delivery_limit;
+    Lock& lock = locks_[claim][offset] = {session, now + config_.lock_duration, count};
+    // After this many lost locks, each further one counts.
+    if (++record.deliveries > 20) RunsAlone(offset, lock);
+    lock.next_count.first = 0;
+    if (members_.at(session).is_worker) continue;
+    if (count < config_.delivery_limit) lock.next_count = {1, 1};
+    if (delivery.is_suspect) RunsAlone(offset, lock);
   }
+}
+
+void QueueHistory::RunsAlone(Offset offset, Lock& lock) {
+  lock.next_count = {1, 1};
+  records_[offset].has_run_alone = true;
+  records_[offset].may_be_archived |= lock.delivery_count == config_.delivery_limit;
+}
+
+void QueueHistory::Restored(ClaimId claim, SessionId session, const Delivery& delivery,
+                            MonotonicTime now) {
+  const Offset offset = delivery.offsets.begin;
+  Record& record = records_[offset];
+  Require(!record.is_confirmed && !record.has_dead_letter, "a confirmed record is delivered again",
+          offset);
+  if (const auto old = locks_[claim].find(offset); old != locks_[claim].end()) {
+    Require(members_.at(old->second.holder).key == members_.at(session).key,
+            "a former holder acknowledges", offset);
+  }
+  Lock& lock =
+      locks_[claim][offset] = {session, now + config_.lock_duration, delivery.delivery_count};
+  if (++record.deliveries > 20 || record.has_run_alone) RunsAlone(offset, lock);
+  lock.next_count = {0, 1};
 }
 
 void QueueHistory::Sent(ClaimId claim, SessionId session, RequestId request,
@@ -40,9 +69,15 @@ void QueueHistory::Sent(ClaimId claim, SessionId session, RequestId request,
   requests_[request] = {acknowledgement, is_holder};
   for (Offset offset = offsets.begin; is_holder && offset < offsets.end; ++offset) {
     Lock& lock = locks_[claim].at(offset);
+    if (acknowledgement.type == kRunAlone) {
+      RunsAlone(offset, lock);
+      continue;
+    }
     lock.deadline = acknowledgement.type == kRenew ? now + config_.lock_duration : now;
-    if (acknowledgement.type == kReturn) --lock.delivery_count;
+    if (acknowledgement.type == kReturn) lock.next_count = {0, 0};
     if (acknowledgement.type == kRelease) {
+      lock.next_count = {1, 1};
+      records_[offset].may_be_archived |= lock.delivery_count == config_.delivery_limit;
       lock.retry_time = now + std::min(config_.max_retry_delay,
                                        config_.retry_delay * (1 << (lock.delivery_count - 1)));
     }

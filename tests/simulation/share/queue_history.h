@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <utility>
 
 #include "broker/share/acknowledgement.h"
 #include "broker/share/progress.h"
@@ -31,6 +32,9 @@ class QueueHistory {
   void Sent(ClaimId claim, SessionId session, RequestId request,
             const Acknowledgement& acknowledgement, MonotonicTime now);
   void Answered(const AcknowledgementResult& result);
+  // Reports that a worker has renewed a lock that it may have lost before.
+  void Restored(ClaimId claim, SessionId session, const Delivery& delivery, MonotonicTime now);
+  void SessionOpened(SessionId session, MemberInfo member) { members_[session] = member; }
   void SessionClosed(SessionId session) { closed_sessions_.insert(session); }
   void DeadLettersCommitted(OffsetRange offsets);
   void Stored(const Progress& progress, MonotonicTime now);
@@ -48,12 +52,16 @@ class QueueHistory {
     MonotonicTime deadline;
     int32_t delivery_count = 0;
     MonotonicTime retry_time = {};
+    // The lowest and the highest count of the next delivery, relative to `delivery_count`.
+    std::pair<int32_t, int32_t> next_count = {};
   };
   struct Record {
     int32_t highest_count = 0;
     int32_t confirmed_releases = 0;
+    int32_t deliveries = 0;
+    bool has_run_alone = false;
     bool was_accepted = false;
-    // A member has rejected the record, or its delivery count has reached the limit.
+    // A member has rejected the record, or has released it or run it alone in its last attempt.
     bool may_be_archived = false;
     bool is_confirmed = false;
     bool has_dead_letter = false;
@@ -64,6 +72,8 @@ class QueueHistory {
     bool is_from_holder;
   };
 
+  // Notes that the delivery counts if its lock is lost.
+  void RunsAlone(Offset offset, Lock& lock);
   bool IsHeld(const Lock& lock, MonotonicTime now) const;
   void Require(bool holds, const char* violation, Offset offset);
 
@@ -75,6 +85,7 @@ class QueueHistory {
   std::map<ClaimId, std::map<Offset, Lock>> locks_;
   std::map<Offset, Record> records_;
   std::map<RequestId, Request> requests_;
+  std::map<SessionId, MemberInfo> members_;
   std::set<SessionId> closed_sessions_;
   std::string violation_;
 };

@@ -22,7 +22,9 @@ ShareConfig RandomConfig(Random& random) {
           .max_locks = random.Between(1, 60),
           .max_unfinished = random.Between(1, 100),
           .has_fair_shares = random.Chance(0.5),
-          .has_dead_letters = random.Chance(0.7)};
+          .has_dead_letters = random.Chance(0.7),
+          .allows_renewal = false,
+          .stores_locks = random.Chance(0.8)};
 }
 
 }  // namespace
@@ -33,6 +35,8 @@ ShareWorld::ShareWorld(uint64_t seed)
       log_(random_.Fork("log")),
       members_(1 + random_.Below(6)) {
   histories_.emplace_back(config_, log_, Offset());
+  for (uint32_t key = 2; Member & member : members_)
+    member.info = {MemberKey(key++), random_.Chance(0.6)};
 }
 
 std::string ShareWorld::Run() {
@@ -68,6 +72,11 @@ void ShareWorld::InjectFaults() {
   if (random_.Chance(0.004)) log_.Compact();
   if (random_.Chance(0.004)) log_.DeleteOldest();
   if (random_.Chance(0.01)) Disconnect(members_[random_.Below(members_.size())]);
+  for (const auto until : {&Member::broken_until, &Member::frozen_until}) {
+    if (random_.Chance(0.002))
+      members_[random_.Below(members_.size())].*until =
+          now_ + Duration::Seconds(random_.Between(1, 8));
+  }
   if (random_.Chance(0.0005)) outage_end_ = now_ + Duration::Seconds(random_.Between(1, 8));
   if (random_.Chance(0.005)) {
     if (random_.Chance(0.5)) ++leader_epoch_;
@@ -153,13 +162,18 @@ void ShareWorld::EndLeadership() {
 }
 
 void ShareWorld::Work(Member& member) {
+  if (now_ < member.frozen_until) return;
   const Leader* leader = member.leader;
   if (leader != nullptr && (leader->is_closed || (leader != current_ && random_.Chance(0.05))))
     Disconnect(member);
   if (member.leader == nullptr) {
     if (current_ == nullptr) return;
-    member = {current_, SessionId(++last_id_), {}};
-    current_->partition.OpenSession(member.session);
+    member.leader = current_;
+    member.session = SessionId(++last_id_);
+    member.lost = std::exchange(member.work, {});
+    current_->partition.OpenSession(member.session, member.info);
+    current_->history.SessionOpened(member.session, member.info);
+    if (member.info.is_worker && random_.Chance(0.7)) RestoreLocks(member);
   }
   if (member.leader == current_ && member.work.size() < 4 && random_.Chance(0.3)) Fetch(member);
   if (!member.work.empty() && random_.Chance(0.3)) Acknowledge(member);
@@ -176,7 +190,9 @@ void ShareWorld::Fetch(Member& member) {
     for (const Delivery& each :
          leader.partition.Acquire(fetch, read, NowWith(leader.clock_error))) {
       leader.history.Delivered(leader.claim, fetch.session, each, now_);
-      member.work.push_back(each.offsets);
+      member.work.push_back(each);
+      if (each.is_suspect && member.info.is_worker && random_.Chance(0.7))
+        Send(member, {each.offsets, Acknowledgement::Type::kRunAlone});
     }
   });
 }
@@ -185,13 +201,36 @@ void ShareWorld::Acknowledge(Member& member) {
   using enum Acknowledgement::Type;
   constexpr Acknowledgement::Type kTypes[] = {kAccept,  kAccept, kAccept, kRelease,
                                               kRelease, kReject, kRenew,  kReturn};
-  OffsetRange& work = member.work[random_.Below(member.work.size())];
-  const Acknowledgement acknowledgement{work.First(random_.Between(1, 6)),
-                                        kTypes[random_.Below(std::size(kTypes))]};
+  OffsetRange& work = member.work[random_.Below(member.work.size())].offsets;
+  const Acknowledgement acknowledgement{
+      work.First(random_.Between(1, 6)),
+      now_ < member.broken_until ? kRelease : kTypes[random_.Below(std::size(kTypes))]};
   // Sometimes the member acknowledges the same records again later.
   if (acknowledgement.type != kRenew && random_.Chance(0.95))
     work.begin = acknowledgement.offsets.end;
-  std::erase_if(member.work, [](OffsetRange each) { return each.empty(); });
+  std::erase_if(member.work, [](const Delivery& each) { return each.offsets.empty(); });
+  Send(member, acknowledgement);
+}
+
+void ShareWorld::RestoreLocks(Member& member) {
+  Leader& leader = *member.leader;
+  for (Delivery each : member.lost) {
+    each.offsets = each.offsets.First(1);
+    const Acknowledgement renewal{each.offsets, Acknowledgement::Type::kRenew, each.delivery_count};
+    leader.partition.Acknowledge(RequestId(), member.session, {&renewal, 1},
+                                 NowWith(leader.clock_error));
+    for (const auto& result : leader.partition.TakeResults()) {
+      if (result.request != RequestId()) {
+        leader.history.Answered(result);
+      } else if (result.outcome == AcknowledgementResult::Outcome::kConfirmed) {
+        leader.history.Restored(leader.claim, member.session, each, now_);
+        member.work.push_back(each);
+      }
+    }
+  }
+}
+
+void ShareWorld::Send(Member& member, const Acknowledgement& acknowledgement) {
   Leader& leader = *member.leader;
   const RequestId request(++last_id_);
   leader.history.Sent(leader.claim, member.session, request, acknowledgement, now_);

@@ -9,7 +9,9 @@
 #include <string>
 #include <vector>
 
+#include "broker/share/acknowledgement.h"
 #include "broker/share/progress.h"
+#include "broker/share/record_acquisition.h"
 #include "broker/share/share_config.h"
 #include "broker/share/share_partition.h"
 #include "broker/share/types.h"
@@ -45,7 +47,13 @@ class ShareWorld {
   struct Member {
     Leader* leader = nullptr;
     SessionId session;
-    std::vector<OffsetRange> work;
+    std::vector<Delivery> work;
+    MemberInfo info;
+    // The work of the previous session. A worker tries to get its locks back.
+    std::vector<Delivery> lost;
+    // A broken member releases all its records, and a frozen one does nothing.
+    MonotonicTime broken_until;
+    MonotonicTime frozen_until;
   };
 
   void Step();
@@ -63,6 +71,8 @@ class ShareWorld {
   void Work(Member& member);
   void Fetch(Member& member);
   void Acknowledge(Member& member);
+  void Send(Member& member, const Acknowledgement& acknowledgement);
+  void RestoreLocks(Member& member);
   void Disconnect(Member& member);
 
   Random random_;

@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/base/error/status_macros.h"
 #include "tools/cli/apply/acl_section.h"
+#include "tools/cli/apply/group_section.h"
 #include "tools/cli/apply/quota_section.h"
 #include "tools/cli/apply/role_section.h"
 #include "tools/cli/apply/settings_section.h"
@@ -17,6 +18,7 @@ Sections AllSections() {
   // New topics need the new defaults.
   sections.push_back(std::make_unique<SettingsSection>());
   sections.push_back(std::make_unique<TopicSection>());
+  sections.push_back(std::make_unique<GroupSection>());
   sections.push_back(std::make_unique<QuotaSection>());
   sections.push_back(std::make_unique<RoleSection>());
   // ACLs are last, because they can take away the permissions that the other changes need.

@@ -11,7 +11,7 @@
 namespace conclave::tools {
 
 // The table `[settings]`, which has the values that are set for the cluster. Values for single
-// brokers and for groups are not a part of the file.
+// brokers are not a part of the file.
 class SettingsSection : public Section {
  public:
   std::string key() const override { return "settings"; }

@@ -12,6 +12,7 @@
 #include "common/data/config/cluster_settings.h"
 #include "common/data/config/group_config.h"
 #include "common/data/config/topic_config.h"
+#include "common/data/config/units.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/base/option_checks.h"
 #include "tools/cli/config/commands.h"
@@ -141,6 +142,19 @@ void WarnAboutDeadLetterTopic(AdminSession& session, const v1::AlterConfigsReque
             << std::endl;
 }
 
+void WarnAboutRetryDelay(AdminSession& session, const v1::AlterConfigsRequest& change) {
+  if (!change.set().contains("share.retry.backoff.ms") &&
+      !change.set().contains("share.retry.backoff.max.ms"))
+    return;
+  const auto settings = session.SettingsOfGroup(change.name());
+  if (!settings.ok()) return;
+  const ShareGroupConfig config = ResolveShareGroupConfig(*settings);
+  if (config.retry_delay <= config.max_retry_delay) return;
+  std::cerr << "conclave: warning: share.retry.backoff.max.ms limits the delay to "
+            << DurationWithUnit(config.max_retry_delay.milliseconds()) << "; raise it, too"
+            << std::endl;
+}
+
 // After a typing error in the name, the intended group would discard its failed records.
 void WarnAboutShareGroup(AdminSession& session, const v1::AlterConfigsRequest& change) {
   const auto is_for_share_groups = [](const auto& setting) {
@@ -169,6 +183,7 @@ int Alter(AdminSession& session, const Globals& globals, const ConfigArguments& 
   PrintDeletions(*altered);
   WarnAboutDeadLetterTopic(session, request);
   WarnAboutShareGroup(session, request);
+  WarnAboutRetryDelay(session, request);
   for (const std::string& warning : SettingWarnings(arguments.values, ""))
     std::cerr << "conclave: " << warning << std::endl;
   std::vector<std::string> keys = arguments.keys;

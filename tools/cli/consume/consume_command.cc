@@ -283,6 +283,11 @@ void AddShareOptions(Command& consume, JobArguments& jobs, const std::vector<Opt
       ->Needs(program)
       ->ShowDefault();
   consume
+      .AddFlag("--stop-on-lost-lock", jobs.stops_on_lost_lock,
+               "Send SIGTERM to a command whose job has lost its lock, because another worker may "
+               "run it")
+      ->Needs(program);
+  consume
       .AddOption(
           "--prefetch", jobs.prefetch,
           "Number of records that the worker asks for in advance, which speeds up short jobs")

@@ -80,7 +80,13 @@ absl::StatusOr<GroupNow> FindGroup(AdminSession& session, const SetOffsetsArgume
   GroupNow now;
   now.is_share = arguments.is_share;
   const auto group = session.DescribeGroup(arguments.group);
-  if (ErrorCodeOf(group.status()) == v1::GROUP_ID_NOT_FOUND) return now;
+  if (ErrorCodeOf(group.status()) == v1::GROUP_ID_NOT_FOUND) {
+    // A consumer group would lock out the workers of a queue that has only settings yet.
+    if (const auto settings = session.SettingsOfGroup(arguments.group); settings.ok()) {
+      for (const auto& [key, value] : *settings) now.is_share |= !key.starts_with("consumer.");
+    }
+    return now;
+  }
   if (!group.ok()) return group.status();
   now.members = group->members_size();
   if (now.is_share || group->type() == kShareGroupType) {
@@ -159,8 +165,7 @@ void PrintNewOffsets(const Globals& globals, const SetOffsetsArguments& argument
   std::string undo_text;
   for (const std::string& command :
        UndoCommands(arguments.group, arguments.topic, group.committed, targets)) {
-    // No command restores the states of single records.
-    if (arguments.dry_run || group.is_share) break;
+    if (arguments.dry_run) break;
     undo.Add(command);
     absl::StrAppend(&undo_text, "  ", command, "\n");
   }
@@ -173,6 +178,9 @@ void PrintNewOffsets(const Globals& globals, const SetOffsetsArguments& argument
   const char* heading = group.is_share ? "START" : "COMMITTED";
   PrintTable({"TOPIC", "PARTITION", "BEFORE", arguments.dry_run ? "WOULD BE" : heading}, rows);
   if (!undo_text.empty()) std::cerr << "To take this back, run:\n" << undo_text << std::flush;
+  // No command restores the states of single records.
+  if (!undo_text.empty() && group.is_share)
+    std::cerr << "The group then repeats the jobs that it had finished after these offsets.\n";
 }
 
 int SetOffsets(const Globals& globals, const SetOffsetsArguments& arguments) {

@@ -1,6 +1,9 @@
 #include "tools/cli/session/admin_session.h"
 
+#include <map>
+
 #include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
 #include "common/base/random/entropy.h"
 
 namespace conclave::tools {
@@ -21,6 +24,18 @@ AdminSession::AdminSession(ClusterAccess access, Duration timeout)
   transactions_ = std::make_unique<client::TransactionAdmin>(
       client::TransactionAdmin::Options{.bootstrap = access_.bootstrap, .timeout = timeout},
       *transport_, executor_, Random(EntropySeed()));
+}
+
+absl::StatusOr<std::map<std::string, std::string>> AdminSession::SettingsOfGroup(
+    const std::string& group) {
+  v1::DescribeGroupConfigsRequest request;
+  request.set_group(group);
+  ASSIGN_OR_RETURN(const auto response, Call(&client::AdminClient::DescribeGroupConfigs, request));
+  std::map<std::string, std::string> settings;
+  for (const v1::ConfigEntry& entry : response.configs()) {
+    if (entry.origin() == v1::CONFIG_ORIGIN_GROUP) settings[entry.key()] = entry.value();
+  }
+  return settings;
 }
 
 absl::StatusOr<v1::GroupDescription> AdminSession::DescribeGroup(const std::string& group) {

@@ -2,6 +2,7 @@
 #define CONCLAVE_TOOLS_CLI_SESSION_ADMIN_SESSION_H_
 
 #include <future>
+#include <map>
 #include <memory>
 #include <string>
 #include <tuple>
@@ -46,6 +47,8 @@ class AdminSession {
   absl::StatusOr<client::GroupAdmin::AvailableGroups> ListGroups(
       const v1::ListGroupsRequest& request);
   absl::StatusOr<v1::DescribeShareOffsetsResponse> DescribeShareOffsets(const std::string& group);
+  // Returns the settings that are set for the group, without the defaults.
+  absl::StatusOr<std::map<std::string, std::string>> SettingsOfGroup(const std::string& group);
   absl::StatusOr<v1::DeleteGroupResponse> DeleteGroup(const std::string& group);
   absl::StatusOr<v1::DeleteOffsetsResponse> DeleteOffsets(v1::DeleteOffsetsRequest request);
   absl::StatusOr<v1::CommitOffsetsResponse> SetOffsets(const std::string& group,

@@ -9,26 +9,30 @@
 #include "common/data/config/group_config.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/base/option_checks.h"
-#include "tools/cli/share/redrive.h"
+#include "tools/cli/base/stop_signal.h"
+#include "tools/redrive/dead_letter_log.h"
+#include "tools/redrive/redrive.h"
 
 namespace conclave::tools {
 namespace {
 
 absl::Status CompleteRedriveOptions(AdminSession& session, Redrive::Options& options) {
   if (options.destinations.empty() && !options.dry_run) {
+    // No worker can choose the name of the queue, so the topic with that name is a safe default.
+    ASSIGN_OR_RETURN(const auto progress, session.DescribeShareOffsets(options.group));
+    for (const auto& each : progress.partitions()) {
+      if (each.topic() == options.group) options.destinations = {options.group};
+    }
+  }
+  if (options.destinations.empty() && !options.dry_run) {
     return MakeError(v1::INVALID_REQUEST,
                      "name the topics of the queue with --to, because a worker can forge dead "
                      "letters for other topics. --dry-run shows which topics the letters name");
   }
-  if (options.progress_group.empty()) options.progress_group = options.group + ".redrive";
+  if (options.progress_group.empty()) options.progress_group = ProgressGroupOf(options.group);
   if (!options.topic.empty()) return absl::OkStatus();
-  v1::DescribeGroupConfigsRequest request;
-  request.set_group(options.group);
-  ASSIGN_OR_RETURN(const auto settings,
-                   session.Call(&client::AdminClient::DescribeGroupConfigs, request));
-  for (const v1::ConfigEntry& entry : settings.configs()) {
-    if (entry.key() == kDeadLetterTopic) options.topic = entry.value();
-  }
+  ASSIGN_OR_RETURN(auto settings, session.SettingsOfGroup(options.group));
+  options.topic = settings[kDeadLetterTopic];
   if (!options.topic.empty()) return absl::OkStatus();
   return MakeError(v1::INVALID_CONFIG, "group \"", options.group, "\" has no setting ",
                    kDeadLetterTopic,
@@ -64,7 +68,8 @@ int RunRedrive(const Globals& globals, Redrive::Options options) {
     if (const auto status = CompleteRedriveOptions(session, options); !status.ok())
       return Report(status);
     const StopSignal stop;
-    Redrive redrive(options, session, Duration::Seconds(globals.timeout_seconds), stop);
+    Redrive redrive(options, session, Duration::Seconds(globals.timeout_seconds),
+                    [&stop] { return stop.received() != 0; });
     const absl::Status status = redrive.Run();
     PrintRedriveCounts(globals, options, redrive.counts());
     if (!status.ok()) return Report(status);
@@ -84,16 +89,24 @@ void AddRedriveCommand(Command& group, const Globals& globals, Run& run) {
       "its\n"
       "last run has stopped, and ends after the dead letters that existed at its start.\n"
       "Do not run it twice at the same time.");
-  command->AddOption("group", options->group, "Name of the share group")
+  command->AddOption("group", options->group, "Name of the queue, which is a share group")
       ->Required()
       ->Check(GroupName())
       ->Suggest(Suggestion::kGroups);
   command
-      ->AddOption(
-          "--to", options->destinations,
-          "Topic to which records may be sent back (repeatable; required without --dry-run)")
+      ->AddOption("--to", options->destinations,
+                  "Topic to which records may be sent back (repeatable; default: the topic with "
+                  "the name of the queue)")
       ->Check(Utf8Text())
       ->Suggest(Suggestion::kTopics);
+  command
+      ->AddOption("--id", options->ids,
+                  "Send only this letter (repeatable); 'conclave queue dead-letters' shows the ids")
+      ->OneValuePerUse()
+      ->Check(NotEmpty());
+  command
+      ->AddOption("--error", options->error, "Send only the letters whose error contains this text")
+      ->Check(NotEmpty());
   command->AddFlag("--dry-run", options->dry_run,
                    "Check and count the dead letters without changing anything");
   command

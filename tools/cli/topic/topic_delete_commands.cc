@@ -7,6 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/types/ids.h"
+#include "common/data/config/topic_config.h"
 #include "common/data/config/units.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
@@ -15,6 +16,7 @@
 #include "tools/cli/session/topic_error.h"
 #include "tools/cli/topic/commands.h"
 #include "tools/cli/topic/new_partitions.h"
+#include "tools/inspect/described_settings.h"
 
 namespace conclave::tools {
 namespace {
@@ -54,8 +56,24 @@ void PrintDeletion(const v1::DeleteTopicResult& topic, bool purge) {
   }
 }
 
+// The warning is only a hint, and the user may lack the permissions for it.
+void WarnOfDeadLetters(AdminSession& session, const std::vector<std::string>& names) {
+  v1::DescribeTopicsRequest request;
+  request.mutable_names()->Assign(names.begin(), names.end());
+  const auto response = session.Call(&client::AdminClient::DescribeTopics, request)
+                            .value_or(v1::DescribeTopicsResponse());
+  for (const v1::TopicDescription& topic : response.topics()) {
+    if (SettingOf(topic, kDeadLettersEnable) != "true") continue;
+    std::cerr << "conclave: warning: topic " << topic.name()
+              << " takes dead letters. Without it, the failed jobs of its queues wait; see "
+                 "'conclave queue list'"
+              << std::endl;
+  }
+}
+
 int DeleteTopics(const Globals& globals, const DeleteTopicArguments& arguments) {
   return WithSession(globals, [&](AdminSession& session) -> int {
+    WarnOfDeadLetters(session, arguments.names);
     v1::DeleteTopicsRequest request;
     request.set_timeout_ms(globals.timeout_seconds * 1000);
     request.set_purge(arguments.purge);

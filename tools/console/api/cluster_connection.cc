@@ -28,7 +28,8 @@ ClusterConnection::Clients::Clients(std::vector<std::string> known_addresses,
              runtime.executor()) {}
 
 ClusterConnection::ClusterConnection(const client::ClientConfig& config)
-    : runtime_(WithBrowserAddress(config)),
+    : config_(WithBrowserAddress(config)),
+      runtime_(config_),
       clients_(std::make_shared<Clients>(config.bootstrap, runtime_)) {}
 
 client::ClientConfig ClusterConnection::WithBrowserAddress(client::ClientConfig config) {
@@ -36,6 +37,12 @@ client::ClientConfig ClusterConnection::WithBrowserAddress(client::ClientConfig 
     const MutexLock lock(address_mutex_);
     return browser_address_;
   };
+  return config;
+}
+
+client::ClientConfig ClusterConnection::Config() {
+  client::ClientConfig config = config_;
+  config.bootstrap = clients()->addresses;
   return config;
 }
 

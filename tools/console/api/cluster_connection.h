@@ -45,6 +45,8 @@ class ClusterConnection {
   // changes, with a longer timeout. Keep the pointer until the client has called its callback.
   std::shared_ptr<client::AdminClient> reader();
   std::shared_ptr<client::AdminClient> changer();
+  // Returns the addresses and the login for further clients, which must not outlive this object.
+  client::ClientConfig Config();
   TimestampCache& timestamps() { return timestamps_; }
   // Sets the IP address that later requests report to the audit log.
   void SetBrowserAddress(std::string address);
@@ -123,6 +125,7 @@ class ClusterConnection {
   // destroyed after `runtime_`.
   Mutex address_mutex_;
   std::string browser_address_ ABSL_GUARDED_BY(address_mutex_);
+  const client::ClientConfig config_;
   client::ClientRuntime runtime_;
   TimestampCache timestamps_;
 

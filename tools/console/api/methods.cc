@@ -11,6 +11,7 @@
 #include "tools/console/api/group_views.h"
 #include "tools/console/api/leader_requests.h"
 #include "tools/console/api/message_json.h"
+#include "tools/console/api/queue_methods.h"
 #include "tools/console/api/record_methods.h"
 #include "tools/console/api/reset_offsets.h"
 
@@ -161,6 +162,8 @@ const std::map<std::string, ApiMethod>& ApiMethods() {
       {"SetOffsets", From(kChange, &SetGroupOffsets)},
       {"DeleteGroup", From(kChange, &DeleteGroup)},
 
+      {"ListDeadLetters", From(kRead, &ListDeadLetters)},
+      {"RedriveDeadLetters", From(kChange, &RedriveDeadLetters)},
       {"ListTransactions", From(kRead, &ListTransactions)},
       {"DescribeTransaction", From(kRead, &DescribeTransaction)},
       {"AbortTransaction", From(kChange, &AbortTransaction)},

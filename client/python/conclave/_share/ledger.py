@@ -238,7 +238,7 @@ class Ledger:
     def _add_job(self, key: PartitionKey, job: Job, now: float) -> None:
         current = self._current.setdefault(key, {})
         if (old := current.get(job.offset)) and not old.is_sent:
-            if job.runs_alone and old.job.timestamp_ms == job.timestamp_ms and old.renew_at < math.inf:
+            if job.runs_alone and old.job.timestamp == job.timestamp and old.renew_at < math.inf:
                 # The lock had expired, but the job still runs here. It must not start again.
                 old.delivery_count, old.renew_at = job.delivery_count, now
                 return

@@ -72,15 +72,18 @@ void QueueLedger::Confirmed(const Key& key, v1::AcknowledgeType type, bool is_ka
             "a confirmed record is delivered again, and finished twice", key);
 }
 
-void QueueLedger::CheckFinal(const std::string& topic, int partition) {
+void QueueLedger::CheckFinal(const std::string& topic, int partition, int64_t counted) {
   const std::multimap<Key, std::string> dead = ReadDeadLetters(cluster_);
   Key key{topic, partition, -1};
+  Require(Offset(counted) <= cluster_.CommittedEndOf(topic, partition),
+          "the totals count a job twice", key);
   for (const std::optional<std::string>& value : cluster_.ReadAll(topic, partition)) {
     ++key.offset;
     // A replica may have deleted records that the present leader still has.
     if (!value ||
         Offset(key.offset) < cluster_.invariants().DeletedBelow(cluster_.IdOf(topic, partition)))
       continue;
+    Require(--counted >= 0, "the totals lack a job", key);
     const Entry& entry = entries_[key];
     Require(entry.value.empty() || entry.value == value, "a job differs from its record", key);
     if (dead.contains(key)) {

@@ -43,7 +43,8 @@ class QueueLedger {
   void Confirmed(const Key& key, v1::AcknowledgeType type, bool is_kafka);
 
   // Call this when the group has finished the partition.
-  void CheckFinal(const std::string& topic, int partition);
+  // `counted` is the sum of the totals that the cluster reports.
+  void CheckFinal(const std::string& topic, int partition, int64_t counted);
   std::vector<Key> DeliveredIn(const std::string& topic) const;
 
  private:

@@ -12,6 +12,7 @@ namespace conclave::cluster_sim {
 
 void QueueWorker::Restart(const std::vector<std::string>& topics) {
   if (consumer_ != nullptr) host_.Crash(consumer_);
+  running_ = 0;
   const client::ShareOptions options{.bootstrap = cluster_.plane().BrokerEndpoints(),
                                      .group = QueueLedger::kGroup,
                                      .topics = topics,
@@ -34,13 +35,19 @@ void QueueWorker::Work(MonotonicTime started_at, const client::Job& job) {
   const QueueLedger::Key key{job.partition.topic, job.partition.partition.value(),
                              job.record.offset()};
   ledger_.Delivered(key, job.record.value(), job.delivery_count, started_at);
+  if (++running_ > 1 && (runs_alone_ || job.runs_alone))
+    cluster_.Break("a job from a crash does not run alone");
+  runs_alone_ = job.runs_alone;
   const int64_t milliseconds =
       random_.Chance(0.003) ? random_.Between(0, 8000) : 10 * random_.Between(0, 1);
   host_.executor().PostAfter(Duration::Milliseconds(milliseconds), [this, key, id = job.id] {
-    const v1::AcknowledgeType type = ledger_.Decide(key, random_);
+    --running_;
+    const v1::AcknowledgeType type = cluster_.scheduler().now() < broken_until_
+                                         ? v1::ACKNOWLEDGE_TYPE_RELEASE
+                                         : ledger_.Decide(key, random_);
     const JobOutcome outcome = type == v1::ACKNOWLEDGE_TYPE_ACCEPT   ? JobOutcome::Accept()
                                : type == v1::ACKNOWLEDGE_TYPE_REJECT ? JobOutcome::Reject()
-                                                                     : JobOutcome::Release();
+                                                                     : JobOutcome::Fail("failed");
     const TimerId limit = host_.executor().PostAfter(
         Duration::Seconds(40), [this] { cluster_.Break("an acknowledgement has got no result"); });
     consumer_->Acknowledge(id, outcome, [this, key, type, limit](const absl::Status& result) {
@@ -48,6 +55,11 @@ void QueueWorker::Work(MonotonicTime started_at, const client::Job& job) {
       if (result.ok()) ledger_.Confirmed(key, type, /*is_kafka=*/false);
     });
   });
+}
+
+void QueueWorker::Freeze(Duration time) {
+  host_.executor().Pause();
+  cluster_.executor().PostAfter(time, lifetime_.Guard([this] { host_.executor().Resume(); }));
 }
 
 }  // namespace conclave::cluster_sim

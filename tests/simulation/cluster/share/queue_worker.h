@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "client/share/share_consumer.h"
+#include "common/base/executor/lifetime.h"
 #include "common/base/random/random.h"
 #include "common/base/types/strong_int.h"
 #include "common/base/types/time.h"
@@ -28,6 +29,9 @@ class QueueWorker {
   const std::string& name() const { return host_.name(); }
   // Kills the process if it runs, and starts it.
   void Restart(const std::vector<std::string>& topics);
+  // Lets the worker fail all its jobs for this time.
+  void Break(Duration time) { broken_until_ = cluster_.scheduler().now() + time; }
+  void Freeze(Duration time);
 
  private:
   void Work(MonotonicTime started_at, const client::Job& job);
@@ -37,6 +41,10 @@ class QueueWorker {
   Random random_;
   ClientHost host_;
   std::unique_ptr<client::ShareConsumer> consumer_;
+  MonotonicTime broken_until_;
+  int running_ = 0;
+  bool runs_alone_ = false;
+  Lifetime lifetime_;
 };
 
 }  // namespace conclave::cluster_sim

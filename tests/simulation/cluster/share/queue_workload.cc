@@ -38,6 +38,11 @@ QueueWorkload::QueueWorkload(Cluster& cluster, const Random& source, Coverage& c
   AddFault(0.8, 5, [this] {
     if (is_configured_) workers_[random().Below(workers_.size())].Restart(topics_);
   });
+  for (const auto fault : {&QueueWorker::Break, &QueueWorker::Freeze}) {
+    AddFault(0.5, 10, [this, fault] {
+      (workers_[random().Below(workers_.size())].*fault)(Duration::Seconds(random().Between(1, 7)));
+    });
+  }
   Configure();
 }
 
@@ -102,6 +107,11 @@ std::string QueueWorkload::WhatIsLeft() {
   const auto& partitions = (**answer)->partitions();
   std::string left = partitions.size() < partitions_ ? "a partition has no progress" : "";
   for (const v1::SharePartitionDescription& each : partitions) {
+    if (each.totals().discarded() > 0)
+      cluster_.Break("a queue with dead letters has discarded a job");
+    if (each.topic() == topics_.front())
+      finished_[each.partition()] =
+          each.totals().accepted() + each.totals().dead_letters() + each.totals().deleted();
     if (Offset(each.start_offset()) >= cluster_.CommittedEndOf(each.topic(), each.partition()))
       continue;
     absl::StrAppend(&left, each.topic(), "-", each.partition(), " is at offset ",
@@ -126,7 +136,7 @@ bool QueueWorkload::CheckFinal() {
       cluster_.Break("the share group makes no progress: " + left);
   }
   for (int i = 0; i < partitions_ && cluster_.violation().empty(); ++i)
-    ledger_.CheckFinal(topics_.front(), i);
+    ledger_.CheckFinal(topics_.front(), i, finished_[i]);
   for (const QueueLedger::Key& key : ledger_.DeliveredIn(TransactionContext::kTopic)) {
     if (transactions_
             ->CommittedIn(

@@ -1,7 +1,9 @@
 #ifndef CONCLAVE_TESTS_SIMULATION_CLUSTER_SHARE_QUEUE_WORKLOAD_H_
 #define CONCLAVE_TESTS_SIMULATION_CLUSTER_SHARE_QUEUE_WORKLOAD_H_
 
+#include <cstdint>
 #include <deque>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -46,6 +48,8 @@ class QueueWorkload : public FaultSchedule {
   client::CoordinatorCaller coordinator_;
   std::deque<QueueWorker> workers_;
   std::optional<KafkaQueueMember> kafka_member_;
+  // The sum of the totals in the last description, for each partition of the first topic.
+  std::map<int, int64_t> finished_;
   bool is_configured_ = false;
 };
 

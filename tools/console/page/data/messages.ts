@@ -106,6 +106,21 @@ export interface SharePartition {
   totals?: { accepted: Int64; deadLetters: Int64; discarded: Int64; deleted: Int64 };
   deadLetterProblem: string;
 }
+export interface DeadLetter {
+  id: string;
+  unixMs: Int64;
+  origin: string;
+  attempts: number;
+  error: string;
+  value: string;
+}
+export interface DeadLetterList {
+  topic: string;
+  letters: DeadLetter[];
+  left: Int64;
+  deliveryLimit: number;
+  retryDelayMs: Int64;
+}
 export interface GroupDetails {
   summary: GroupSummary;
   description: { coordinator: number; type: string; members: Member[] };

@@ -10,7 +10,8 @@ import { visible } from "../text/bytes";
 import { problemsOf } from "../topics/topic_health";
 import { LiveIndicator, StalenessNotice } from "./staleness";
 
-const SECTIONS = "Overview Topics Groups Clients Transactions Balancer Bucket Links Settings Users ACLs".split(" ");
+const SECTION_NAMES = "Overview Topics Groups Queues Clients Transactions Balancer Bucket Links Settings Users ACLs";
+const SECTIONS = SECTION_NAMES.split(" ");
 
 function Navigation() {
   // Every view also notices through this source that the cluster does not answer.

@@ -7,7 +7,7 @@ import { TransactionsView } from "../administration/transactions_view";
 import { UsersView } from "../administration/users_view";
 import { ClientsView } from "../clients/clients_view";
 import { GroupView } from "../groups/group_view";
-import { GroupsView } from "../groups/groups_view";
+import { GroupsView, QueuesView } from "../groups/groups_view";
 import { BrokerView } from "../overview/broker_view";
 import { Overview } from "../overview/overview";
 import { Empty, Notice } from "../parts/basics";
@@ -20,6 +20,7 @@ const LISTS = new Map([
   ["", Overview],
   ["topics", TopicsView],
   ["groups", GroupsView],
+  ["queues", QueuesView],
   ["clients", ClientsView],
   ["transactions", TransactionsView],
   ["balancer", BalancerView],

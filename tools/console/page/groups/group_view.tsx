@@ -13,6 +13,7 @@ import { View } from "../parts/view";
 import { visible } from "../text/bytes";
 import { command } from "../text/command";
 import { compactNumber, duration, number, ranges, UNKNOWN } from "../text/format";
+import { DeadLetters } from "./dead_letters";
 import { lagText, StateBadge, Trend } from "./lag";
 import { QueueFigures, QueuePartitions } from "./queue";
 import { ResetDialog } from "./reset_dialog";
@@ -107,11 +108,11 @@ function Members({ members, type }: { members: Member[]; type: string }) {
     },
   ];
   return (
-    <Card title="Members">
+    <Card title={type === "share" ? "Workers" : "Members"}>
       {members.length > 0 ? (
         <Table rows={members} columns={columns} keyOf={(member) => member.memberId} />
       ) : (
-        <Empty icon="groups" title="No consumer is running">
+        <Empty icon="groups" title={`No ${type === "share" ? "worker" : "consumer"} is running`}>
           The group keeps its offsets, and continues there when a consumer joins.
         </Empty>
       )}
@@ -146,6 +147,7 @@ function GroupContents({ group }: { group: GroupReading }) {
         </Notice>
       )}
       {hasCompactedLag && <Notice tone="accent">The lag also counts records that compaction has removed.</Notice>}
+      {group.shareSum && <DeadLetters queue={summary} />}
       <LiveChart
         title="Lag"
         note="Since this page was opened"
@@ -200,10 +202,10 @@ export function GroupView({ name }: { name: string }) {
   return (
     <View
       title={name}
-      parent={{ title: "Groups", url: "/groups" }}
+      parent={group?.shareSum ? { title: "Queues", url: "/queues" } : { title: "Groups", url: "/groups" }}
       badge={group && <StateBadge state={group.summary.state} />}
       actions={actions}
-      command={command("group describe", [name])}
+      command={command(group?.shareSum ? "queue describe" : "group describe", [name])}
     >
       <Loaded reading={reading}>{(data) => <GroupContents group={data} />}</Loaded>
     </View>

@@ -13,6 +13,9 @@ import { lagText, StateBadge, Trend } from "./lag";
 
 const MAX_TOPIC_LINKS = 3;
 
+const isQueue = (group: GroupSummary) => group.type === "share";
+const typeText = (group: GroupSummary) => (isQueue(group) ? "queue" : group.type || UNKNOWN);
+
 const TopicLinks = ({ topics }: { topics: string[] }) => (
   <span className="spaced">
     {topics.slice(0, MAX_TOPIC_LINKS).map((topic) => (
@@ -39,7 +42,7 @@ function GroupTable({ selects, emptyTitle }: { selects: (group: GroupSummary) =>
             ),
           },
           { title: "State", order: (group) => group.state, cell: (group) => <StateBadge state={group.state} /> },
-          { title: "Type", order: (group) => group.type, cell: (group) => group.type || UNKNOWN, isMinor: true },
+          { title: "Type", order: (group) => group.type, cell: (group) => typeText(group), isMinor: true },
           numberColumn("Members", (group) => group.members, number, true),
           { title: "Topics", cell: (group) => <TopicLinks topics={group.topics} />, isMinor: true },
           {
@@ -64,7 +67,7 @@ function GroupTable({ selects, emptyTitle }: { selects: (group: GroupSummary) =>
             {rows.length > 0 && <Table rows={rows} columns={columns} keyOf={(group) => group.name} />}
             {rows.length === 0 && groups.length > 0 && <Empty icon="groups" title={emptyTitle} />}
             {groups.length + problems.length === 0 && (
-              <Empty icon="groups" title="No consumer groups yet">
+              <Empty icon="groups" title={selects === isQueue ? emptyTitle : "No consumer groups yet"}>
                 A group appears here when a consumer joins it, if you may describe it.
               </Empty>
             )}
@@ -94,3 +97,11 @@ export function GroupsView() {
     </View>
   );
 }
+
+export const QueuesView = () => (
+  <View title="Queues" command={command("queue list")}>
+    <Card>
+      <GroupTable selects={isQueue} emptyTitle="No queues yet; 'conclave queue create NAME' creates one" />
+    </Card>
+  </View>
+);

@@ -18,7 +18,7 @@ export function QueueFigures({ sum }: { sum: SharePartition }) {
           ["Waiting", number(ifAnswered(sum)?.waiting)],
           ["Locked", number(ifAnswered(sum)?.locked)],
           ["Delayed", number(ifAnswered(sum)?.delayed)],
-          ["Dead letters", number(sum.totals?.deadLetters)],
+          ["Dead letters so far", number(sum.totals?.deadLetters)],
           ["Oldest record", duration(sum.oldestAgeMs)],
         ]}
       />

@@ -1,8 +1,7 @@
-#ifndef CONCLAVE_TOOLS_CLI_SHARE_REDRIVE_H_
-#define CONCLAVE_TOOLS_CLI_SHARE_REDRIVE_H_
+#ifndef CONCLAVE_TOOLS_REDRIVE_REDRIVE_H_
+#define CONCLAVE_TOOLS_REDRIVE_REDRIVE_H_
 
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -11,12 +10,12 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "tools/cli/base/stop_signal.h"
 #include "tools/cli/session/admin_session.h"
 #include "tools/cli/session/data_session.h"
-#include "tools/cli/share/dead_letter.h"
-#include "tools/cli/share/range_reader.h"
-#include "tools/cli/share/redrive_policy.h"
+#include "tools/redrive/dead_letter.h"
+#include "tools/redrive/dead_letter_log.h"
+#include "tools/redrive/range_reader.h"
+#include "tools/redrive/redrive_policy.h"
 
 namespace conclave::tools {
 
@@ -27,25 +26,23 @@ class Redrive {
   using Counts = RedrivePolicy::Counts;
 
   // All references must outlive this object. `timeout` limits each request.
-  Redrive(const Options& options, AdminSession& admin, Duration timeout, const StopSignal& stop);
+  Redrive(const Options& options, AdminSession& admin, Duration timeout,
+          std::function<bool()> should_stop);
 
-  // Processes the dead letters that exist when the call starts. Stops early after a signal or at
-  // the first error. Call it once.
+  // Processes the dead letters that exist when the call starts. Stops early if `should_stop`
+  // returns true, or at the first error. Call it once.
   absl::Status Run();
   const Counts& counts() const { return policy_.counts(); }
 
  private:
-  using Ranges = std::map<client::TopicPartition, RangeReader::Bounds>;
-
-  absl::StatusOr<Ranges> FindUnsentRanges();
-  absl::Status HandleRange(const client::TopicPartition& partition, RangeReader::Bounds range);
+  absl::Status HandleRange(const client::TopicPartition& partition, RangeReader::Bounds range,
+                           const std::vector<DeadLetter>& letters);
   absl::Status Send(const std::vector<client::ProducerRecord>& records);
-  absl::Status StoreProgress(const client::TopicPartition& partition, Offset next);
 
   const Options& options_;
   AdminSession& admin_;
-  const StopSignal& stop_;
-  RangeReader letters_;
+  const std::function<bool()> should_stop_;
+  DeadLetterLog letters_;
   RangeReader originals_;
   DataSession writer_;
   RedrivePolicy policy_{options_};
@@ -53,4 +50,4 @@ class Redrive {
 
 }  // namespace conclave::tools
 
-#endif  // CONCLAVE_TOOLS_CLI_SHARE_REDRIVE_H_
+#endif  // CONCLAVE_TOOLS_REDRIVE_REDRIVE_H_

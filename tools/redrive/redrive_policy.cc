@@ -1,4 +1,4 @@
-#include "tools/cli/share/redrive_policy.h"
+#include "tools/redrive/redrive_policy.h"
 
 #include <algorithm>
 
@@ -15,6 +15,12 @@ constexpr size_t kMaxRecentLetters = 100'000;
 constexpr int64_t kMaxLetterWarnings = 20;
 
 }  // namespace
+
+bool RedrivePolicy::Options::Selects(PartitionIndex partition, const DeadLetter& letter) const {
+  return letter.IsOfGroup(group) &&
+         (ids.empty() || std::ranges::count(ids, letter.IdIn(partition)) > 0) &&
+         letter.Error().find(error) != std::string::npos;
+}
 
 absl::Status RedrivePolicy::SetProgress(const v1::DescribeShareOffsetsResponse& progress) {
   std::set<std::string> unread(options_.destinations.begin(), options_.destinations.end());
@@ -47,10 +53,16 @@ absl::Status RedrivePolicy::Select(const client::TopicPartition& partition,
                                    std::vector<client::ProducerRecord>& records) {
   if (!letter.IsOfGroup(options_.group)) return absl::OkStatus();
   absl::StatusOr<client::ProducerRecord> record =
-      MakeError(v1::INVALID_RECORD,
-                "its headers name no partition that the group reads in the topics of --to");
-  if (const auto origin = letter.origin(); origin && originals.contains(*origin))
+      MakeError(v1::INVALID_RECORD, "its headers name no origin");
+  if (const auto origin = letter.origin(); origin && originals.contains(*origin)) {
     record = letter.RecordToSend(originals.at(*origin), options_.trusts_copies);
+  } else if (origin) {
+    const bool is_allowed = options_.destinations.empty() ||
+                            std::ranges::count(options_.destinations, origin->first.topic) > 0;
+    record =
+        MakeError(v1::INVALID_RECORD, "it names the origin ", Printable(ToString(origin->first)),
+                  is_allowed ? ", which the group does not read" : ", whose topic is not in --to");
+  }
   if (record.ok()) {
     if (!IsDuplicate(letter, *record)) records.push_back(*std::move(record));
     return absl::OkStatus();

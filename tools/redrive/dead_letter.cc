@@ -1,4 +1,4 @@
-#include "tools/cli/share/dead_letter.h"
+#include "tools/redrive/dead_letter.h"
 
 #include <cstdint>
 
@@ -50,14 +50,16 @@ absl::StatusOr<client::ProducerRecord> DeadLetter::RecordToSend(
   if (original &&
       (!has_copy || (original->key() == record_.key() && original->value() == record_.value())))
     return CopyFor(partition, *original);
-  if (!has_copy)
-    return MakeError(v1::INVALID_RECORD,
-                     "it has only headers, and its topic no longer has the original");
+  constexpr char kMissing[] =
+      "its topic no longer has the original, or the original's transaction is not committed";
+  if (const auto why = Header(kDeadLetterNotCopiedHeader))
+    return MakeError(v1::INVALID_RECORD, "it has only headers (", Printable(why->substr(0, 200)),
+                     "), and ", kMissing);
+  if (!has_copy && CopyFor(partition, record_).headers.empty())
+    return MakeError(v1::INVALID_RECORD, "it has no contents, and ", kMissing);
   if (trusts_copy) return CopyFor(partition, record_);
-  return MakeError(
-      v1::INVALID_RECORD,
-      original ? "it differs from the original" : "its topic no longer has the original",
-      "; use --trust-copies if you trust everybody who may write dead letters");
+  return MakeError(v1::INVALID_RECORD, original ? "it differs from the original" : kMissing,
+                   "; use --trust-copies if you trust everybody who may write dead letters");
 }
 
 std::optional<std::string> DeadLetter::Header(const char* name) const {
@@ -65,6 +67,15 @@ std::optional<std::string> DeadLetter::Header(const char* name) const {
     if (header.key() == name) return header.value();
   }
   return std::nullopt;
+}
+
+std::string DeadLetter::Error() const {
+  return Header(kDeadLetterErrorHeader).value_or(Header(kDeadLetterMessageHeader).value_or(""));
+}
+
+int32_t DeadLetter::Attempts() const {
+  int32_t count = 0;
+  return absl::SimpleAtoi(Header(kDeadLetterDeliveryCountHeader).value_or(""), &count) ? count : 0;
 }
 
 }  // namespace conclave::tools

@@ -1,4 +1,4 @@
-#include "tools/cli/share/redrive_policy.h"
+#include "tools/redrive/redrive_policy.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
-#ifndef CONCLAVE_TOOLS_CLI_SHARE_DEAD_LETTER_H_
-#define CONCLAVE_TOOLS_CLI_SHARE_DEAD_LETTER_H_
+#ifndef CONCLAVE_TOOLS_REDRIVE_DEAD_LETTER_H_
+#define CONCLAVE_TOOLS_REDRIVE_DEAD_LETTER_H_
 
 #include <optional>
 #include <string>
@@ -21,6 +21,15 @@ class DeadLetter {
   explicit DeadLetter(v1::Record record) : record_(std::move(record)) {}
 
   Offset offset() const { return Offset(record_.offset()); }
+  const v1::Record& record() const { return record_; }
+  // Returns the text by which an operator selects this letter: PARTITION:OFFSET.
+  std::string IdIn(PartitionIndex partition) const {
+    return ToString(partition) + ":" + ToString(offset());
+  }
+  // Returns the error of the worker, or else the reason of the broker.
+  std::string Error() const;
+  // Returns the number of deliveries; 0 if the header is missing or malformed.
+  int32_t Attempts() const;
   bool IsOfGroup(const std::string& group) const;
   // Returns the position of the original record; nullopt if the headers are missing or malformed.
   std::optional<Origin> origin() const;
@@ -39,4 +48,4 @@ class DeadLetter {
 
 }  // namespace conclave::tools
 
-#endif  // CONCLAVE_TOOLS_CLI_SHARE_DEAD_LETTER_H_
+#endif  // CONCLAVE_TOOLS_REDRIVE_DEAD_LETTER_H_

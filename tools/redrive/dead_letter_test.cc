@@ -1,4 +1,4 @@
-#include "tools/cli/share/dead_letter.h"
+#include "tools/redrive/dead_letter.h"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
-#ifndef CONCLAVE_TOOLS_CLI_SHARE_REDRIVE_POLICY_H_
-#define CONCLAVE_TOOLS_CLI_SHARE_REDRIVE_POLICY_H_
+#ifndef CONCLAVE_TOOLS_REDRIVE_REDRIVE_POLICY_H_
+#define CONCLAVE_TOOLS_REDRIVE_REDRIVE_POLICY_H_
 
 #include <cstddef>
 #include <cstdint>
@@ -12,7 +12,7 @@
 
 #include "absl/status/status.h"
 #include "conclave/v1/share.pb.h"
-#include "tools/cli/share/dead_letter.h"
+#include "tools/redrive/dead_letter.h"
 
 namespace conclave::tools {
 
@@ -33,6 +33,12 @@ class RedrivePolicy {
     bool dry_run = false;
     bool trusts_copies = false;
     bool skips_invalid = false;
+    // If these are not empty, only the letters with one of these ids, and with this text in their
+    // error, are sent.
+    std::vector<std::string> ids = {};
+    std::string error = {};
+
+    bool Selects(PartitionIndex partition, const DeadLetter& letter) const;
   };
 
   struct Counts {
@@ -79,4 +85,4 @@ class RedrivePolicy {
 
 }  // namespace conclave::tools
 
-#endif  // CONCLAVE_TOOLS_CLI_SHARE_REDRIVE_POLICY_H_
+#endif  // CONCLAVE_TOOLS_REDRIVE_REDRIVE_POLICY_H_

@@ -1,5 +1,5 @@
-#ifndef CONCLAVE_TOOLS_CLI_SHARE_RANGE_READER_H_
-#define CONCLAVE_TOOLS_CLI_SHARE_RANGE_READER_H_
+#ifndef CONCLAVE_TOOLS_REDRIVE_RANGE_READER_H_
+#define CONCLAVE_TOOLS_REDRIVE_RANGE_READER_H_
 
 #include <map>
 #include <optional>
@@ -51,4 +51,4 @@ class RangeReader {
 
 }  // namespace conclave::tools
 
-#endif  // CONCLAVE_TOOLS_CLI_SHARE_RANGE_READER_H_
+#endif  // CONCLAVE_TOOLS_REDRIVE_RANGE_READER_H_

@@ -1,4 +1,4 @@
-#include "tools/cli/share/range_reader.h"
+#include "tools/redrive/range_reader.h"
 
 #include <algorithm>
 #include <cstdint>

@@ -1,0 +1,112 @@
+#include "tools/redrive/redrive.h"
+
+#include <glog/logging.h>
+
+#include <algorithm>
+#include <cstddef>
+#include <functional>
+
+#include "common/base/bytes/printable.h"
+#include "common/base/error/error.h"
+#include "common/base/error/status_macros.h"
+#include "common/base/types/time.h"
+#include "common/data/record/batch_header.h"
+#include "tools/cli/session/data_options.h"
+
+namespace conclave::tools {
+namespace {
+
+// The default of offset.metadata.max.bytes.
+constexpr size_t kMaxProgressBytes = 4096;
+
+}  // namespace
+
+Redrive::Redrive(const Options& options, AdminSession& admin, Duration timeout,
+                 std::function<bool()> should_stop)
+    : options_(options),
+      admin_(admin),
+      should_stop_(std::move(should_stop)),
+      letters_(options.progress_group, admin, timeout),
+      originals_(admin.access(), timeout),
+      writer_(admin.access(), timeout) {
+  client::ProducerOptions producer;
+  // A large record may fit into its topic only with compression.
+  producer.compression = Compression::kGzip;
+  BoundDelivery(timeout, producer);
+  writer_.MakeProducer(producer);
+}
+
+absl::Status Redrive::Run() {
+  ASSIGN_OR_RETURN(const auto progress, admin_.DescribeShareOffsets(options_.group));
+  RETURN_IF_ERROR(policy_.SetProgress(progress));
+  RETURN_IF_ERROR(letters_.Open(options_.topic));
+  std::set<std::string> unknown(options_.ids.begin(), options_.ids.end());
+  RETURN_IF_ERROR(
+      letters_.Scan([&](const client::TopicPartition& partition, RangeReader::Bounds range,
+                        const std::vector<DeadLetter>& letters) -> absl::StatusOr<bool> {
+        for (const DeadLetter& letter : letters) {
+          if (options_.Selects(partition.partition, letter))
+            unknown.erase(letter.IdIn(partition.partition));
+        }
+        RETURN_IF_ERROR(HandleRange(partition, range, letters));
+        return !should_stop_();
+      }));
+  if (unknown.empty() || should_stop_()) return absl::OkStatus();
+  return MakeError(v1::RESOURCE_NOT_FOUND, "no dead letter with the id ",
+                   Printable(*unknown.begin()),
+                   " is left; 'conclave queue dead-letters' shows the ids");
+}
+
+absl::Status Redrive::HandleRange(const client::TopicPartition& partition,
+                                  RangeReader::Bounds range,
+                                  const std::vector<DeadLetter>& letters) {
+  const auto selects = [&](const DeadLetter& letter) {
+    return options_.Selects(partition.partition, letter);
+  };
+  std::vector<DeadLetter> selected;
+  std::ranges::copy_if(letters, std::back_inserter(selected), selects);
+  RedrivePolicy::Originals originals = policy_.OriginsOf(selected);
+  for (auto& [origin, record] : originals) {
+    ASSIGN_OR_RETURN(record, originals_.Find(origin.first, origin.second));
+  }
+  HandledOffsets handled = letters_.handled(partition);
+  // A missing permission for the progress must show before anything is sent.
+  if (!options_.dry_run) RETURN_IF_ERROR(letters_.Store(partition, handled));
+  std::vector<client::ProducerRecord> records;
+  absl::Status obstacle;
+  for (const DeadLetter& letter : letters) {
+    if (letter.IsOfGroup(options_.group) && !selects(letter)) {
+      handled.Add(std::exchange(range.begin, letter.offset() + 1), letter.offset());
+    } else if (obstacle = policy_.Select(partition, letter, originals, records); !obstacle.ok()) {
+      range.end = letter.offset();
+      break;
+    }
+  }
+  handled.Add(range.begin, range.end);
+  if (handled.Encode().size() > kMaxProgressBytes) {
+    return MakeError(
+        v1::POLICY_VIOLATION,
+        "the redrive cannot remember more gaps between the letters that it has sent. Send the "
+        "older letters back, too, or remove them with 'conclave topic delete-records'");
+  }
+  RETURN_IF_ERROR(Send(records));
+  if (!options_.dry_run) RETURN_IF_ERROR(letters_.Store(partition, handled));
+  return obstacle;
+}
+
+absl::Status Redrive::Send(const std::vector<client::ProducerRecord>& records) {
+  std::vector<absl::Status> results(records.size());
+  for (size_t i = 0; i < records.size() && !options_.dry_run; ++i) {
+    const absl::Status taken = writer_.Send(
+        records[i],
+        [&results, i](const client::Delivery& delivery) { results[i] = delivery.status; });
+    if (!taken.ok()) results[i] = taken;
+  }
+  writer_.FlushProducer();
+  absl::Status status;
+  for (size_t i = 0; i < records.size(); ++i)
+    status.Update(policy_.OnSent(records[i].topic, results[i]));
+  return status;
+}
+
+}  // namespace conclave::tools
