@@ -8,7 +8,6 @@
 #include "broker/log/log_reader.h"
 #include "broker/partition/replica/remembered_producers.h"
 #include "broker/partition/replica/replica.h"
-#include "broker/server/fetch/buffer_batch_reader.h"
 #include "common/base/buffer/buffer.h"
 #include "common/base/error/coroutine_macros.h"
 #include "common/base/error/error.h"
@@ -35,9 +34,8 @@ Future<absl::Status> SalvageUpTo(bucket::TierWriter& writer, std::shared_ptr<Off
 }
 
 bool HasRemovedRecords(const Buffer& batches) {
-  BufferBatchReader reader(batches);
   for (size_t position = 0; position < batches.size();) {
-    const BatchHeader header = reader.SkipBatch();
+    const BatchHeader header = ParseBatchHeader(batches, position).value();
     if (header.count < header.next_offset() - header.base_offset) return true;
     position += static_cast<size_t>(header.size_bytes());
   }
