@@ -3,6 +3,7 @@
 #include <cstdint>
 
 #include "absl/strings/numbers.h"
+#include "common/base/bytes/printable.h"
 #include "common/base/error/error.h"
 #include "common/data/record/dead_letter_headers.h"
 
