@@ -39,6 +39,7 @@ class Site:
         self.callback = self.url + "/oidc/callback"
         self.provider = self.new_provider()
         self.cluster = None
+        self._console = stack.enter_context(contextlib.ExitStack())
         # The provider's pages would load a font from the internet.
         self.page = stack.enter_context(contextlib.closing(Browser(
             "--ignore-certificate-errors", "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.*")))
@@ -47,20 +48,25 @@ class Site:
         return Provider(self._session, self._stack, self.callback)
 
     def reset(self, cluster):
-        """Starts the console at the first call, and forgets all logins."""
+        """Forgets all logins. It restarts the console, which limits the failed logins of all tests together."""
         if self.cluster is None:
             self.cluster = cluster
-            self._start_console()
+            self._prepare_console()
         self.provider.configure()
         self.forget_logins()
+        self._console.close()
+        self._start_console()
 
-    def _start_console(self):
+    def _prepare_console(self):
         directory, cluster = self._session.directory, self.cluster
         cluster.json("acl", "add", "--token-group", "staff", "--operation", "describe", "--cluster")
         cluster.json("cert", "server", directory / "tls", "--host", self._address.split(":")[0],
                      "--authority", cluster.authority)
         (directory / "secret").write_text(_SECRET, encoding="ascii")
-        self._stack.enter_context(self._session.programs.running(
+
+    def _start_console(self):
+        directory, cluster = self._session.directory, self.cluster
+        self._console.enter_context(self._session.programs.running(
             [*cluster.command(), "console", "--listen", self._address,
              "--tls-dir", directory / "tls", "--oidc-issuer", self.provider.url,
              "--oidc-client-id", "console", "--oidc-client-secret-file", directory / "secret",
