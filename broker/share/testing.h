@@ -28,7 +28,7 @@ inline std::ostream& operator<<(std::ostream& out, OffsetRange offsets) {
 // Returns a text such as "0-4x1 7-7x2", with the first and last offsets and the delivery counts.
 inline std::string TextOf(const std::vector<Delivery>& deliveries) {
   std::string text;
-  for (const auto& [offsets, count] : deliveries) {
+  for (const auto& [offsets, count, is_suspect] : deliveries) {
     text += (text.empty() ? "" : " ") + ToString(offsets.begin) + "-" + ToString(offsets.end - 1) +
             "x" + std::to_string(count);
   }

@@ -32,6 +32,7 @@ class SessionLedgerTest : public testing::Test {
   }
   void Answer(const v1::ShareAcknowledgements& sent, v1::ErrorCode code) {
     v1::ShareSessionResponse response;
+    response.set_lock_duration_ms(3000);
     response.add_results()->set_id(sent.id());
     response.mutable_results(0)->mutable_error()->set_code(code);
     ledger_.Apply(response, now_);

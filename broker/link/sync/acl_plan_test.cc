@@ -77,14 +77,15 @@ TEST(AclPlanTest, ADenialForAProtectedGroupIsCopiedOrReported) {
 TEST(AclPlanTest, ReportsThePermissionsThatOnlyThisClusterHas) {
   const std::vector<v1::Acl> source = {ReadAcl("User:a", "sh", true, false)};
   AclPlan plan = *AclPlan::Make(source, {{v1::RESOURCE_TYPE_GROUP, "shop"}}, false);
-  plan.ReportSurplus({source[0], ReadAcl("User:b", "sh", false, false),
-                      ReadAcl("User:b", "a", true, false), ReadAcl("User:b", "shop", false, true)},
-                     source);
+  plan.ReportSurplus(
+      {source[0], ReadAcl("User:b", "sh", false, false), ReadAcl("User:b", "a", true, false)},
+      source);
   EXPECT_TRUE(plan.omissions.empty());
-  plan.ReportSurplus({ReadAcl("User:b", "sh", true, false), ReadAcl("User:b", "*", false, false),
-                      ReadAcl("Role:b", "shop", false, false)},
-                     source);
-  EXPECT_EQ(plan.omissions.size(), 3u);
+  plan.ReportSurplus(
+      {ReadAcl("User:b", "sh", true, false), ReadAcl("User:b", "*", false, false),
+       ReadAcl("Role:b", "shop", false, false), ReadAcl("User:b", "shop", false, true)},
+      source);
+  EXPECT_EQ(plan.omissions.size(), 4u);
 }
 
 TEST(AclPlanTest, ADenialStaysWhileItRestrictsAnAclThatTheSourceHasRevoked) {
