@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <utility>
 
 #include "common/base/types/time.h"
 
@@ -13,7 +14,31 @@ constexpr Duration kMemberRestartTime = Duration::Seconds(10);
 constexpr int64_t kReleasesBeforePause = 10;
 constexpr Duration kBrokenMemberPause = Duration::Seconds(1);
 
+// Supervisors wait up to five minutes before they restart a process that fails again and again.
+constexpr Duration kLongestRestartTime = Duration::Seconds(330);
+
+// A member with a lower result is less likely to be broken. A broken member that restarts is always
+// the youngest.
+std::pair<int, SessionId> DoubtAbout(SessionId id, const SessionTable::Session& session,
+                                     MemberKey failed_by) {
+  if (session.member.key == failed_by) return {3, {}};
+  if (session.releases > 0) return {2, {}};
+  return session.follows_failure ? std::pair(1, id) : std::pair(0, SessionId());
+}
+
 }  // namespace
+
+void SessionTable::Add(SessionId id, Session session, MonotonicTime now) {
+  session.follows_failure = now < restart_expected_until_;
+  sessions_.emplace(id, session);
+}
+
+void SessionTable::Remove(SessionId id, bool has_crashed, MonotonicTime now) {
+  const auto removed = sessions_.extract(id);
+  if (has_crashed) ExpectMembers(now);
+  if (has_crashed || (removed && removed.mapped().releases > 0))
+    restart_expected_until_ = now + kLongestRestartTime;
+}
 
 const SessionTable::Session* SessionTable::Find(SessionId id) const {
   const auto found = sessions_.find(id);
@@ -30,6 +55,7 @@ void SessionTable::Acknowledged(SessionId id, const Acknowledgement& acknowledge
   Session& session = sessions_.at(id);
   if (acknowledgement.type == kAccept) {
     session.releases = 0;
+    session.follows_failure = false;
     session.healthy_until = now + kHealthyTime;
     session.paused_until = now;
   } else if (acknowledgement.type == kRelease) {
@@ -46,12 +72,12 @@ bool SessionTable::MayGet(SessionId id, const RetryKind& kind, MonotonicTime now
   const Session& session = sessions_.at(id);
   if (kind.is_suspect && now < session.no_suspects_until) return false;
   if (!kind.failed_by) return true;
-  if (kind.failed_by == session.member.key) {
-    return now >= members_expected_until_ && std::ranges::all_of(sessions_, [&](const auto& entry) {
-             return entry.second.member.key == session.member.key;
-           });
-  }
-  return now < session.healthy_until || !HasHealthyMemberExcept(*kind.failed_by, now);
+  if (kind.failed_by == session.member.key && now < members_expected_until_) return false;
+  const auto doubt = DoubtAbout(id, session, *kind.failed_by);
+  return std::ranges::none_of(sessions_, [&](const auto& other) {
+    return now < other.second.active_until &&
+           DoubtAbout(other.first, other.second, *kind.failed_by) < doubt;
+  });
 }
 
 bool SessionTable::HasHealthyMemberExcept(MemberKey member, MonotonicTime now) const {

@@ -28,12 +28,18 @@ class SessionTable {
     int64_t releases = 0;
     // The member counts as healthy until this time, because it has just accepted a record.
     MonotonicTime healthy_until = {};
+    // True if the member may be a restart of one that has failed, and has not accepted a record
+    // yet.
+    bool follows_failure = false;
+    // After this time, no record waits for the member, because it may be frozen.
+    MonotonicTime active_until = MonotonicTime::Never();
     MonotonicTime paused_until = {};
     MonotonicTime no_suspects_until = {};
   };
 
-  void Add(SessionId id, const Session& session) { sessions_.emplace(id, session); }
-  void Remove(SessionId id) { sessions_.erase(id); }
+  // Later sessions must have greater ids.
+  void Add(SessionId id, Session session, MonotonicTime now);
+  void Remove(SessionId id, bool has_crashed, MonotonicTime now);
   // Returns nullptr if the session is not open.
   const Session* Find(SessionId id) const;
   size_t size() const { return sessions_.size(); }
@@ -43,10 +49,11 @@ class SessionTable {
 
   // In the following methods, the session must be open.
   void SetSuspect(SessionId id, OffsetRange suspect) { sessions_.at(id).suspect = suspect; }
+  void SetActiveUntil(SessionId id, MonotonicTime until) { sessions_.at(id).active_until = until; }
   // Pauses a member that releases all its records while another member accepts its own.
   void Acknowledged(SessionId id, const Acknowledgement& acknowledgement, MonotonicTime now);
-  // Returns true if the session may get a retry. A last attempt goes to another member than the one
-  // that has failed all earlier attempts, and to a healthy member, if such members exist.
+  // Returns true if the session may get a retry. A last attempt goes only to the members that are
+  // least likely to be broken.
   bool MayGet(SessionId id, const RetryKind& kind, MonotonicTime now) const;
 
  private:
@@ -54,6 +61,7 @@ class SessionTable {
 
   std::map<SessionId, Session> sessions_;
   MonotonicTime members_expected_until_;
+  MonotonicTime restart_expected_until_;
 };
 
 }  // namespace conclave::share

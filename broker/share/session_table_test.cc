@@ -12,7 +12,7 @@ class SessionTableTest : public ::testing::Test {
   using enum Acknowledgement::Type;
 
   SessionTableTest() {
-    for (const uint32_t id : {2, 3, 4}) table_.Add(SessionId(id), {{MemberKey(id)}, {}});
+    for (const uint32_t id : {2, 3, 4}) table_.Add(SessionId(id), {{MemberKey(id)}, {}}, {});
   }
   bool MayGetLast(uint64_t id, int64_t ms) {
     return table_.MayGet(SessionId(id), {.failed_by = MemberKey(2)}, AtMs(ms).mono);
@@ -23,18 +23,19 @@ class SessionTableTest : public ::testing::Test {
 
 TEST_F(SessionTableTest, AMemberGetsAllAttemptsOnlyIfNoOtherExistsOrIsExpected) {
   EXPECT_FALSE(MayGetLast(2, 100'000));
-  for (const uint64_t id : {3, 4}) table_.Remove(SessionId(id));
-  table_.ExpectMembers(AtMs(0).mono);
+  for (const uint64_t id : {3, 4}) table_.Remove(SessionId(id), /*has_crashed=*/true, {});
   EXPECT_FALSE(MayGetLast(2, 9999));
   EXPECT_TRUE(MayGetLast(2, 10'000));
 }
 
-TEST_F(SessionTableTest, ALastAttemptPrefersAMemberThatHasJustAcceptedARecord) {
+TEST_F(SessionTableTest, ARestartedMemberGetsALastAttemptOnlyIfTheOthersAreFrozen) {
+  table_.Acknowledged(SessionId(4), {Offsets(0, 1), kRelease}, {});
+  table_.Remove(SessionId(4), /*has_crashed=*/false, {});
+  table_.Add(SessionId(5), {{MemberKey(5)}, {}}, {});
+  table_.SetActiveUntil(SessionId(3), AtMs(900'000).mono);
   EXPECT_TRUE(MayGetLast(3, 0));
-  table_.Acknowledged(SessionId(4), {Offsets(0, 1), kAccept}, AtMs(0).mono);
-  EXPECT_FALSE(MayGetLast(3, 0));
-  EXPECT_TRUE(MayGetLast(4, 0));
-  EXPECT_TRUE(MayGetLast(3, 30'000));
+  EXPECT_FALSE(MayGetLast(5, 899'999));
+  EXPECT_TRUE(MayGetLast(5, 900'000));
 }
 
 TEST_F(SessionTableTest, PausesAFailingMemberOnlyWhileAnotherSucceeds) {

@@ -80,15 +80,23 @@ void SharePartition::LogTruncated(LogPosition position) {
   updates_.RequestUpdate();
 }
 
-void SharePartition::OpenSession(SessionId session, MemberInfo member) {
+void SharePartition::OpenSession(SessionId session, MemberInfo member, Now now) {
   if (sessions_.Find(session) == nullptr)
-    sessions_.Add(session, {member, updates_.RequestUpdate()});
+    sessions_.Add(session, {member, updates_.RequestUpdate()}, now.mono);
+  NoteRequest(session, now);
+}
+
+// An idle worker sends nothing, so only a lost lock shows that it may be frozen.
+void SharePartition::NoteRequest(SessionId session, Now now) {
+  const bool is_worker = sessions_.Find(session)->member.is_worker;
+  sessions_.SetActiveUntil(session,
+                           is_worker ? MonotonicTime::Never() : now.mono + config_.lock_duration);
 }
 
 void SharePartition::CloseSession(SessionId session, Now now) {
-  if (HoldsRecords(session)) sessions_.ExpectMembers(now.mono);
+  const bool has_crashed = HoldsRecords(session);
   ReleaseOthers(session, {}, now);
-  sessions_.Remove(session);
+  sessions_.Remove(session, has_crashed, now.mono);
 }
 
 void SharePartition::ReleaseOthers(SessionId session, std::span<const Delivery> kept, Now now) {
@@ -183,6 +191,7 @@ void SharePartition::Acknowledge(RequestId request, SessionId session,
   for (const Acknowledgement& each : acknowledgements) {
     for (const RecordRange& range : records_.Within(each.offsets)) Apply(each, range, now);
     sessions_.Acknowledged(session, each, now.mono);
+    NoteRequest(session, now);
     needs_update |= each.type != Type::kRenew && each.type != Type::kRunAlone;
   }
   if (!needs_update) return updates_.Answer(request, kConfirmed);
@@ -228,6 +237,7 @@ void SharePartition::Tick(Now now) {
   for (auto due = records_.NextDue(); due && due->state.deadline <= now.mono;
        due = records_.NextDue()) {
     if (due->state.stage == Stage::kLocked) {
+      sessions_.SetActiveUntil(due->state.holder, now.mono);
       LoseLock(*due, now);
     } else {
       due->state.stage = Stage::kAvailable;

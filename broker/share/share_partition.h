@@ -68,7 +68,9 @@ class SharePartition {
   // Adds a member's session. It gets records only after the coordinator has stored the next
   // progress update. That update fails if an operator has reset the group's offsets, so no member
   // reads from a stale position.
-  void OpenSession(SessionId session, MemberInfo member);
+  void OpenSession(SessionId session, MemberInfo member, Now now);
+  // Reports that the member of an open session has asked for records, so it is not frozen.
+  void NoteRequest(SessionId session, Now now);
   // Closes a session, and treats its locked records as lost; see AfterLostLock().
   void CloseSession(SessionId session, Now now);
   // Releases the session's records that are not in `kept`, like CloseSession(), but leaves the

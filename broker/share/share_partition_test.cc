@@ -23,7 +23,7 @@ class SharePartitionTest : public ::testing::Test {
     partition_.emplace(config, progress_, now_);
     partition_->SetReadable({}, log_.end);
     for (const uint32_t session : {1, 2})
-      partition_->OpenSession(SessionId(session), {MemberKey(10 + session), has_workers_});
+      partition_->OpenSession(SessionId(session), {MemberKey(10 + session), has_workers_}, now_);
     Store();
   }
 
@@ -246,7 +246,7 @@ TEST_F(SharePartitionTest, DeliversTheRecordsThatReplaceTruncatedOnes) {
 
 TEST_F(SharePartitionTest, DeliveriesPauseWhileTheCoordinatorDoesNotAnswer) {
   Lead({}, 10);
-  partition_->OpenSession(SessionId(3), {MemberKey(13)});
+  partition_->OpenSession(SessionId(3), {MemberKey(13)}, now_);
   const auto update = partition_->TakeUpdate(now_);
   EXPECT_EQ(Get(3, 1), "waits");
   EXPECT_EQ(Get(1, 1), "0-0x1");

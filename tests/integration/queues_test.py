@@ -177,7 +177,7 @@ class QueuesTest(unittest.TestCase):
         self.must("topic", "create", self.name + "-barrier", "--partitions", 2)
         self.assert_fails(self.cluster.cli(*self.redrive()), "--skip-invalid")
         self.must(*self.redrive(), "--skip-invalid")
-        self.must(*self.redrive())
+        self.assertEqual(self.cluster.json("queue", "describe", self.name)["dead_letters_left"], 1)
 
     def test_a_quota_delays_deliveries_but_no_acknowledgement(self):
         config = self.cluster.add_user("slow")
@@ -238,7 +238,8 @@ class QueuesTest(unittest.TestCase):
         self.assert_fails(self.cluster.cli(*self.redrive()), "differs from the original")
         self.assertEqual(self.values(self.name), list("ababa"))
         self.assert_fails(self.cluster.cli(*self.redrive(), "--trust-copies"), "not in --to")
-        self.assertEqual([redrive("--skip-invalid"), redrive()], [0, 0])
+        self.assertEqual(redrive("--skip-invalid"), 0)
+        self.assertEqual(len(self.cluster.json("queue", "dead-letters", self.name)["dead_letters"]), 1)
         self.assertEqual(self.values(self.name), [*"ababa", "forged"])
 
     def test_redrive_skips_no_letter_after_an_unclean_election(self):

@@ -48,6 +48,11 @@ absl::StatusOr<client::ProducerRecord> DeadLetter::RecordToSend(
   // Kafka does not mark a letter without contents.
   const bool has_copy =
       !Header(kDeadLetterNotCopiedHeader) && (record_.has_key() || record_.has_value());
+  if (original && !has_copy && !trusts_copy && original->timestamp_ms() > record_.timestamp_ms()) {
+    return MakeError(v1::INVALID_RECORD,
+                     "it has only headers, and the record at its offset is newer than the letter. "
+                     "If that is still its job, use --trust-copies");
+  }
   if (original &&
       (!has_copy || (original->key() == record_.key() && original->value() == record_.value())))
     return CopyFor(partition, *original);

@@ -45,10 +45,10 @@ absl::Status DeadLetterLog::Scan(const Visitor& visit) {
   // A killed redrive sends at most this many letters again.
   constexpr int64_t kLettersPerStep = 200;
   for (const auto& [name, partition] : partitions_) {
-    for (Offset next = partition.handled.next(); next < partition.log.end;
-         next += kLettersPerStep) {
-      const RangeReader::Bounds range{next, std::min(partition.log.end, next + kLettersPerStep)};
+    for (Offset next = partition.handled.next(); next < partition.log.end;) {
+      RangeReader::Bounds range{next, std::min(partition.log.end, next + kLettersPerStep)};
       ASSIGN_OR_RETURN(auto records, reader_.Read(name, range));
+      next = range.end;
       std::vector<DeadLetter> letters;
       for (v1::Record& record : records) {
         if (!partition.handled.Contains(Offset(record.offset())))

@@ -55,9 +55,11 @@ absl::StatusOr<Offset> RangeReader::CheckPosition(const client::TopicPartition& 
 }
 
 absl::StatusOr<std::vector<v1::Record>> RangeReader::Read(const client::TopicPartition& partition,
-                                                          Bounds range) {
+                                                          Bounds& range) {
   // Passing over this many records is cheaper than a new stream.
   constexpr int64_t kMaxGap = 1000;
+  constexpr size_t kEnoughBytes = 8 << 20;
+  size_t bytes = 0;
   Offset position = PositionIn(partition);
   if (position < Offset(0) || position > range.begin ||
       range.begin.value() - position.value() > kMaxGap) {
@@ -71,12 +73,14 @@ absl::StatusOr<std::vector<v1::Record>> RangeReader::Read(const client::TopicPar
   std::vector<v1::Record> records;
   for (; position < range.end; position = std::max(position, PositionIn(partition))) {
     if (session_.clock().Now() >= deadline) return ReadTimedOut(partition, position);
-    const auto most = static_cast<size_t>(range.end.value() - position.value());
+    // One compressed batch can be very large, so each poll takes only one wanted record.
+    const auto most = static_cast<size_t>(std::max<int64_t>(range.begin - position, 1));
     ASSIGN_OR_RETURN(const auto parts, session_.Poll(most, Duration::Milliseconds(200)));
     for (const client::PartitionRecords& part : parts) {
       for (const RecordView& record : part.records) {
-        if (record.offset >= range.begin && record.offset < range.end)
-          FillRecord(record, records.emplace_back());
+        if (record.offset < range.begin || record.offset >= range.end) continue;
+        FillRecord(record, records.emplace_back());
+        if ((bytes += records.back().ByteSizeLong()) >= kEnoughBytes) range.end = record.offset + 1;
       }
     }
   }
@@ -87,7 +91,8 @@ absl::StatusOr<std::optional<v1::Record>> RangeReader::Find(const client::TopicP
                                                             Offset offset) {
   ASSIGN_OR_RETURN(const Bounds log, BoundsOf(partition));
   if (offset < log.begin || offset >= log.end) return std::nullopt;
-  ASSIGN_OR_RETURN(auto records, Read(partition, {offset, Offset(offset.value() + 1)}));
+  Bounds range{offset, offset + 1};
+  ASSIGN_OR_RETURN(auto records, Read(partition, range));
   if (records.empty()) return std::nullopt;
   return std::move(records.front());
 }

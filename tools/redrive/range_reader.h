@@ -34,9 +34,10 @@ class RangeReader {
   // `position`, or a lower offset if the log was truncated below it.
   absl::StatusOr<Offset> CheckPosition(const client::TopicPartition& partition, Offset position,
                                        LeaderEpoch epoch);
-  // Returns the records in the offset range `range`, which must lie within BoundsOf().
+  // Returns the records in the offset range `range`, which must lie within BoundsOf(). If they are
+  // large, it lowers `range.end`.
   absl::StatusOr<std::vector<v1::Record>> Read(const client::TopicPartition& partition,
-                                               Bounds range);
+                                               Bounds& range);
   // Returns the record at `offset`; nullopt if the log has no record there.
   absl::StatusOr<std::optional<v1::Record>> Find(const client::TopicPartition& partition,
                                                  Offset offset);

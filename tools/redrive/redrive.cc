@@ -9,6 +9,7 @@
 #include "common/base/bytes/printable.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/base/types/ids.h"
 #include "common/base/types/time.h"
 #include "common/data/record/batch_header.h"
 #include "tools/cli/session/data_options.h"
@@ -16,8 +17,15 @@
 namespace conclave::tools {
 namespace {
 
-// The default of offset.metadata.max.bytes.
-constexpr size_t kMaxProgressBytes = 4096;
+// The metadata of an offset may have 4,096 bytes. The rest is for records that the topic refuses.
+constexpr size_t kMaxProgressBytes = 3600;
+
+HandledOffsets WithRange(HandledOffsets handled, RangeReader::Bounds range,
+                         const std::set<Offset>& except) {
+  for (const Offset offset : except) handled.Add(std::exchange(range.begin, offset + 1), offset);
+  handled.Add(range.begin, range.end);
+  return handled;
+}
 
 }  // namespace
 
@@ -31,7 +39,7 @@ Redrive::Redrive(const Options& options, AdminSession& admin, Duration timeout,
       writer_(admin.access(), timeout) {
   client::ProducerOptions producer;
   // A large record may fit into its topic only with compression.
-  producer.compression = Compression::kGzip;
+  producer.compression = Compression::kZstd;
   BoundDelivery(timeout, producer);
   writer_.MakeProducer(producer);
 }
@@ -69,32 +77,38 @@ absl::Status Redrive::HandleRange(const client::TopicPartition& partition,
   for (auto& [origin, record] : originals) {
     ASSIGN_OR_RETURN(record, originals_.Find(origin.first, origin.second));
   }
-  HandledOffsets handled = letters_.handled(partition);
   // A missing permission for the progress must show before anything is sent.
-  if (!options_.dry_run) RETURN_IF_ERROR(letters_.Store(partition, handled));
+  if (!options_.dry_run) RETURN_IF_ERROR(letters_.Store(partition, letters_.handled(partition)));
   std::vector<client::ProducerRecord> records;
+  std::vector<Offset> offsets_of_records;
+  // The letters that stay for a later redrive: those that are not selected, or cannot be sent.
+  std::set<Offset> left;
   absl::Status obstacle;
   for (const DeadLetter& letter : letters) {
-    if (letter.IsOfGroup(options_.group) && !selects(letter)) {
-      handled.Add(std::exchange(range.begin, letter.offset() + 1), letter.offset());
-    } else if (obstacle = policy_.Select(partition, letter, originals, records); !obstacle.ok()) {
-      range.end = letter.offset();
-      break;
-    }
+    if (!letter.IsOfGroup(options_.group)) continue;
+    const int64_t invalid = counts().invalid;
+    if (obstacle.ok() && selects(letter))
+      obstacle = policy_.Select(partition, letter, originals, records);
+    if (!obstacle.ok() || !selects(letter) || counts().invalid > invalid)
+      left.insert(letter.offset());
+    offsets_of_records.resize(records.size(), letter.offset());
   }
-  handled.Add(range.begin, range.end);
-  if (handled.Encode().size() > kMaxProgressBytes) {
+  if (WithRange(letters_.handled(partition), range, left).Encode().size() > kMaxProgressBytes) {
     return MakeError(
         v1::POLICY_VIOLATION,
         "the redrive cannot remember more gaps between the letters that it has sent. Send the "
         "older letters back, too, or remove them with 'conclave topic delete-records'");
   }
-  RETURN_IF_ERROR(Send(records));
-  if (!options_.dry_run) RETURN_IF_ERROR(letters_.Store(partition, handled));
+  for (size_t i = 0; const absl::Status& result : Send(records)) {
+    if (!result.ok()) left.insert(offsets_of_records[i]);
+    obstacle.Update(policy_.OnSent(records[i++].topic, result));
+  }
+  if (!options_.dry_run)
+    RETURN_IF_ERROR(letters_.Store(partition, WithRange(letters_.handled(partition), range, left)));
   return obstacle;
 }
 
-absl::Status Redrive::Send(const std::vector<client::ProducerRecord>& records) {
+std::vector<absl::Status> Redrive::Send(const std::vector<client::ProducerRecord>& records) {
   std::vector<absl::Status> results(records.size());
   for (size_t i = 0; i < records.size() && !options_.dry_run; ++i) {
     const absl::Status taken = writer_.Send(
@@ -103,10 +117,7 @@ absl::Status Redrive::Send(const std::vector<client::ProducerRecord>& records) {
     if (!taken.ok()) results[i] = taken;
   }
   writer_.FlushProducer();
-  absl::Status status;
-  for (size_t i = 0; i < records.size(); ++i)
-    status.Update(policy_.OnSent(records[i].topic, results[i]));
-  return status;
+  return results;
 }
 
 }  // namespace conclave::tools

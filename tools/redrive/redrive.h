@@ -37,7 +37,8 @@ class Redrive {
  private:
   absl::Status HandleRange(const client::TopicPartition& partition, RangeReader::Bounds range,
                            const std::vector<DeadLetter>& letters);
-  absl::Status Send(const std::vector<client::ProducerRecord>& records);
+  // Returns the result of each record.
+  std::vector<absl::Status> Send(const std::vector<client::ProducerRecord>& records);
 
   const Options& options_;
   AdminSession& admin_;

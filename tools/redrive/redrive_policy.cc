@@ -96,9 +96,7 @@ absl::Status RedrivePolicy::OnSent(const std::string& topic, const absl::Status&
   const std::string why =
       absl::StrCat("the topic refuses the record of a dead letter: ", result.message());
   if (!options_.skips_invalid)
-    return MakeError(code, why +
-                               ". --skip-invalid passes over such letters. The next run repeats "
-                               "the letters near this one");
+    return MakeError(code, why + ". --skip-invalid passes over such letters");
   LOG_IF(WARNING, counts_.invalid <= kMaxLetterWarnings) << why;
   return absl::OkStatus();
 }

@@ -65,8 +65,7 @@ class RedrivePolicy {
   // redrive must stop before this dead letter.
   absl::Status Select(const client::TopicPartition& partition, const DeadLetter& letter,
                       const Originals& originals, std::vector<client::ProducerRecord>& records);
-  // Counts the result of a sent record. If it returns an error, the caller must not commit its
-  // offset in the dead-letter topic.
+  // Counts the result of a sent record. An error means that the redrive must stop.
   absl::Status OnSent(const std::string& topic, const absl::Status& result);
   const Counts& counts() const { return counts_; }
 

@@ -12,6 +12,7 @@ constexpr size_t kMaxShareFindings = 5;
 constexpr Duration kLossWarningTime = Duration::Seconds(3600);
 
 constexpr Duration kStuckTime = Duration::Seconds(120);
+constexpr Duration kStuckTimeWithLocks = Duration::Seconds(900);
 
 using FindingsByGroup = std::map<std::string, v1::HealthFinding>;
 
@@ -78,8 +79,9 @@ v1::HealthFinding GroupIsStuck(const ShareStatus& status) {
         "Repair what makes the jobs fail. To retry them sooner, lower share.retry.backoff.ms of "
         "the group; or raise share.partition.max.unfinished.records");
   } else {
-    finding.set_cause(status.has_members ? "its members have taken no record for two minutes"
-                                         : "it has no worker");
+    finding.set_cause(status.has_members
+                          ? "its workers hang, run very long jobs, or do not read this topic"
+                          : "it has no worker");
     finding.set_next_step(
         "Start a worker, or read the logs of the workers. If nobody needs the group, delete it");
   }
@@ -106,7 +108,7 @@ void ShareGroupHealth::Update(const std::vector<ShareStatus>& statuses, Monotoni
   for (auto& [key, losses] : earlier) {
     if (std::exchange(losses.is_new, false)) losses_[key] = losses;
   }
-  UpdateIdleGroups(statuses, now);
+  UpdateActivities(statuses, now);
   FindingsByGroup stuck;
   FindingsByGroup failing;
   FindingsByGroup losing;
@@ -133,26 +135,25 @@ void ShareGroupHealth::Update(const std::vector<ShareStatus>& statuses, Monotoni
   }
 }
 
-void ShareGroupHealth::UpdateIdleGroups(const std::vector<ShareStatus>& statuses,
+void ShareGroupHealth::UpdateActivities(const std::vector<ShareStatus>& statuses,
                                         MonotonicTime now) {
-  const auto earlier = std::exchange(idle_, {});
-  std::map<std::string, int64_t> handled;
+  const auto earlier = std::exchange(activities_, {});
   for (const ShareStatus& status : statuses) {
+    Activity& activity = activities_[{status.group, status.partition.topic()}];
     const v1::ShareTotals& totals = status.partition.totals();
     // Only a change of the sum matters, and the remainders keep it from overflowing.
     for (const int64_t count :
          {totals.accepted(), totals.dead_letters(), totals.discarded(), status.partition.delayed()})
-      handled[status.group] += count % INT32_MAX;
-    if (status.partition.waiting() > 0) idle_[status.group];
+      activity.handled += count % INT32_MAX;
+    activity.has_waiting |= status.partition.waiting() > 0;
+    activity.has_locks |= status.partition.locked() > 0;
   }
-  for (const ShareStatus& status : statuses) {
-    if (status.partition.locked() > 0) idle_.erase(status.group);
-  }
-  for (auto& [group, state] : idle_) {
-    const auto known = earlier.find(group);
-    state = known != earlier.end() && known->second.first == handled[group]
-                ? known->second
-                : std::pair(handled[group], now);
+  std::erase_if(activities_, [](const auto& entry) { return !entry.second.has_waiting; });
+  for (auto& [key, activity] : activities_) {
+    const auto known = earlier.find(key);
+    activity.since = known != earlier.end() && known->second.handled == activity.handled
+                         ? known->second.since
+                         : now;
   }
 }
 
@@ -160,8 +161,9 @@ bool ShareGroupHealth::IsStuck(const ShareStatus& status, MonotonicTime now) con
   const v1::SharePartitionDescription& partition = status.partition;
   if (partition.is_full() && partition.delayed() + partition.archiving() > partition.locked())
     return true;
-  const auto idle = idle_.find(status.group);
-  return partition.waiting() > 0 && idle != idle_.end() && now >= idle->second.second + kStuckTime;
+  if (partition.waiting() <= 0) return false;
+  const Activity& activity = activities_.at({status.group, partition.topic()});
+  return now >= activity.since + (activity.has_locks ? kStuckTimeWithLocks : kStuckTime);
 }
 
 }  // namespace conclave::broker

@@ -51,13 +51,20 @@ class ShareGroupHealth {
     bool is_new = false;
   };
 
-  void UpdateIdleGroups(const std::vector<ShareStatus>& statuses, MonotonicTime now);
+  struct Activity {
+    // A sum of finished and delayed records, which has been the same since `since`.
+    int64_t handled = 0;
+    MonotonicTime since;
+    bool has_waiting = false;
+    bool has_locks = false;
+  };
+
+  void UpdateActivities(const std::vector<ShareStatus>& statuses, MonotonicTime now);
   bool IsStuck(const ShareStatus& status, MonotonicTime now) const;
 
   std::map<std::pair<std::string, PartitionId>, Losses> losses_;
-  // The number of finished and delayed records of each group that has waiting records and no locks,
-  // and since when that number is unchanged.
-  std::map<std::string, std::pair<int64_t, MonotonicTime>> idle_;
+  // By group and topic, for those with waiting records.
+  std::map<std::pair<std::string, std::string>, Activity> activities_;
   std::vector<v1::HealthFinding> findings_;
 };
 

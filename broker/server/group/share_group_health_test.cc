@@ -77,9 +77,10 @@ TEST(ShareGroupHealthTest, NamesAGroupThatDoesNotStartItsRecords) {
   EXPECT_EQ(findings(130), 0u);
   status.partition.set_locked(1);
   EXPECT_EQ(findings(900), 0u);
+  EXPECT_EQ(findings(1030), 1u);
   status.partition.set_delayed(99);
   status.partition.set_is_full(true);
-  EXPECT_EQ(findings(910), 1u);
+  EXPECT_EQ(findings(1040), 1u);
 }
 
 }  // namespace

@@ -76,7 +76,7 @@ absl::StatusOr<bool> DeadLetterBatch::Add(const share::SharePartition::DeadLette
   if (!letters.error.empty()) AddLetterHeader(letter, kDeadLetterErrorHeader, letters.error);
   const std::string origins = original.ok() ? EarlierOrigins(**original) : "";
   if (!origins.empty()) AddLetterHeader(letter, kDeadLetterOriginsHeader, origins);
-  if (HasLeftTwice(origins, target_)) {
+  if (origin_.has_dead_letters && HasLeftTwice(origins, target_)) {
     return MakeError(v1::POLICY_VIOLATION, "the record has failed twice in topic ", target_,
                      " already, so it goes in a circle. Choose another topic for dead letters");
   }

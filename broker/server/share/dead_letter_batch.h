@@ -26,6 +26,9 @@ class DeadLetterBatch {
     std::string group;
     std::string topic;
     PartitionIndex partition;
+    // True if `topic` takes dead letters itself. Otherwise the headers of its records prove no
+    // circle.
+    bool has_dead_letters = false;
   };
 
   // `target` is the topic for dead letters, and `max_bytes` is its setting max.message.bytes.

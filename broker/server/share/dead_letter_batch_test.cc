@@ -10,7 +10,7 @@ namespace conclave::broker {
 namespace {
 
 DeadLetterBatch BatchFrom(const std::string& topic, const std::string& target) {
-  return {{"g", topic, PartitionIndex(2)}, target, 1100, {}};
+  return {{"g", topic, PartitionIndex(2), /*has_dead_letters=*/true}, target, 1100, {}};
 }
 
 TEST(DeadLetterBatchTest, CompressesOrRefusesALargeRecordButNeverDropsItsContents) {

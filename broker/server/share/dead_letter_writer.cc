@@ -71,8 +71,10 @@ absl::Status DeadLetterWriter::WriteNext(const Replica& source) {
     RETURN_IF_ERROR(run->status());
   }
   read_.reset();
-  DeadLetterBatch batch({group_, source.topic(), source.id().index}, target->name, max_bytes,
-                        context_.Now().wall);
+  const Topic* origin = context_.image.FindTopicById(source.id().topic);
+  DeadLetterBatch batch({group_, source.topic(), source.id().index,
+                         origin != nullptr && AcceptsDeadLetters(origin->configs)},
+                        target->name, max_bytes, context_.Now().wall);
   Fill(batch, source, run ? &**run : nullptr);
   // The topic has refused the records, or many earlier ones have failed during the read.
   if (batch.offsets().empty()) {

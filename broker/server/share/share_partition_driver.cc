@@ -73,6 +73,7 @@ SharePartitionDriver::~SharePartitionDriver() {
 }
 
 void SharePartitionDriver::Wake(share::SessionId session) {
+  if (state_) state_->NoteRequest(session, context_.Now());
   const Replica* replica = leadership_->Find();
   if (replica == nullptr ||
       members_.Wake(session, replica->reader().end(), context_.executor().clock().Now()))
@@ -238,7 +239,7 @@ void SharePartitionDriver::Load(const Replica& leader, const share::Progress& pr
       << common.offset;
   state_->LogTruncated(common);
   stored_start_ = std::min(progress.start_offset(), common.offset);
-  members_.OpenSessions();
+  members_.OpenSessions(context_.Now());
   const auto on_change = [this] { Schedule(); };
   dispatcher_.emplace(
       context_, *leadership_,

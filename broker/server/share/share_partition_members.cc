@@ -20,8 +20,9 @@ share::MemberInfo InfoOf(const SharePartitionMembers::Name& name) {
 
 using share::SessionId;
 
-void SharePartitionMembers::OpenSessions() {
-  for (const auto& [session, member] : members_) state_->OpenSession(session, InfoOf(member.name));
+void SharePartitionMembers::OpenSessions(share::Now now) {
+  for (const auto& [session, member] : members_)
+    state_->OpenSession(session, InfoOf(member.name), now);
 }
 
 SessionId SharePartitionMembers::Attach(const Name& name, ShareDeliveryTarget& receiver,
@@ -37,7 +38,7 @@ SessionId SharePartitionMembers::Attach(const Name& name, ShareDeliveryTarget& r
                        "the member has opened another share session with the same member id"));
   Resume(session);
   if (!state_) return session;
-  state_->OpenSession(session, InfoOf(member.name));
+  state_->OpenSession(session, InfoOf(member.name), now);
   state_->ReleaseOthers(session, held, now);
   return session;
 }

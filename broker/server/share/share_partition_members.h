@@ -57,7 +57,7 @@ class SharePartitionMembers {
 
   // Opens a session in the SharePartition for each member. Call it once, after the constructor's
   // `state` has received its value.
-  void OpenSessions();
+  void OpenSessions(share::Now now);
   // Adds a member, or moves it to a new stream. The member then keeps only the record locks in
   // `held`. `receiver` must exist until it is detached.
   share::SessionId Attach(const Name& name, ShareDeliveryTarget& receiver,

@@ -50,15 +50,16 @@ void ShareSession::OnMessage(v1::ShareSessionRequest request) {
   // The partitions run in later tasks, so they see the whole request. Waking them first keeps the
   // acknowledged partition from always taking the new credit.
   if (request.credit() > 0) Grant(request);
-  // A worker warns at its start if its group discards records.
-  if (request.open().is_worker()) {
-    response_.message.set_discards_records(
-        settings_.Get(context_.image, options_->group()).dead_letter_topic.empty());
-    ScheduleFlush();
-  }
   for (const v1::ShareSessionPartition& partition : request.added()) {
     if (const absl::Status added = Add(partition); !added.ok())
       AddError(partition.topic_id(), partition.partition(), added);
+  }
+  // A worker warns at its start if its group discards records. Only a leader certainly has the
+  // settings.
+  if (request.open().is_worker() && !partitions_.empty()) {
+    response_.message.set_discards_records(
+        settings_.Get(context_.image, options_->group()).dead_letter_topic.empty());
+    ScheduleFlush();
   }
   for (const v1::ShareAcknowledgements& each : request.acknowledgements()) {
     ++missing_results_;

@@ -144,6 +144,8 @@ class Worker:
     def _start(self, handler: Any, deliver: Callable[[Lock | None], None]) -> None:
         if not callable(handler):
             raise TypeError(f"handler must be a function, not {type(handler).__name__}")
+        if inspect.isgeneratorfunction(handler) or inspect.isasyncgenfunction(handler):
+            raise TypeError("the handler contains yield, so a call would not run it")
         if not self._first_run.acquire(blocking=False):
             raise RuntimeError("run() was called before; create a new worker")
         self._deliver = deliver

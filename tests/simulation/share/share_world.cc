@@ -171,7 +171,7 @@ void ShareWorld::Work(Member& member) {
     member.leader = current_;
     member.session = SessionId(++last_id_);
     member.lost = std::exchange(member.work, {});
-    current_->partition.OpenSession(member.session, member.info);
+    current_->partition.OpenSession(member.session, member.info, NowWith(current_->clock_error));
     current_->history.SessionOpened(member.session, member.info);
     if (member.info.is_worker && random_.Chance(0.7)) RestoreLocks(member);
   }

@@ -72,6 +72,7 @@ class QueueCreation {
       if (group->type() != kShareGroupType)
         return MakeError(v1::INCONSISTENT_GROUP_PROTOCOL, "a consumer group has the name \"",
                          arguments_.name, "\"; choose another name, or delete that group");
+      if (arguments_.topic.empty() && !group->offsets().empty()) topic_ = group->offsets(0).topic();
       needs_start_ = group->members().empty() &&
                      std::ranges::none_of(group->offsets(), [this](const auto& each) {
                        return each.topic() == topic_;
@@ -81,12 +82,25 @@ class QueueCreation {
                            {"share.delivery.count.limit", arguments_.attempts},
                            {"share.retry.backoff.ms", arguments_.retry_delay}};
     std::erase_if(given, [](const auto& entry) { return entry.second.empty(); });
-    ASSIGN_OR_RETURN(const auto stored, session_.SettingsOfGroup(arguments_.name));
+    ASSIGN_OR_RETURN(auto stored, session_.SettingsOfGroup(arguments_.name));
     settings_ = SafeQueueSettings(arguments_.name, given, stored);
     needs_start_ &= settings_["share.auto.offset.reset"] == "earliest";
     if (settings_[kDeadLetterTopic] == topic_)
       return MakeError(v1::INVALID_REQUEST, "the jobs and the dead letters need different topics");
+    if (group.ok() && !group->members().empty() &&
+        stored[kDeadLetterTopic] != settings_[kDeadLetterTopic])
+      RETURN_IF_ERROR(CheckNoAcls());
     return StoreSettings(/*validate_only=*/true);
+  }
+
+  // A running worker would end if it may not write to the new topic for dead letters.
+  absl::Status CheckNoAcls() {
+    const auto acls = session_.Call(&client::AdminClient::DescribeAcls, v1::DescribeAclsRequest());
+    if (acls.ok() ? acls->acls().empty() : !absl::IsPermissionDenied(acls.status()))
+      return absl::OkStatus();
+    return MakeError(v1::NON_EMPTY_GROUP, "the workers will need the permission to write to topic ",
+                     settings_[kDeadLetterTopic],
+                     ". Stop them, give it to them with 'conclave acl add', and try again");
   }
 
   absl::Status StoreSettings(bool validate_only) {
@@ -105,6 +119,10 @@ class QueueCreation {
     auto& configs = *wanted.mutable_configs();
     configs["cleanup.policy"] = "delete";
     ASSIGN_OR_RETURN(const auto jobs, Provide(wanted, /*may_create=*/arguments_.topic.empty()));
+    if (IsCompacted(jobs))
+      return MakeError(v1::INVALID_CONFIG, "topic ", topic_,
+                       " is compacted, so it would remove waiting jobs. Choose a topic with "
+                       "cleanup.policy=delete");
     if (wanted.has_partitions() && wanted.partitions() != jobs.partitions_size())
       return MakeError(v1::TOPIC_ALREADY_EXISTS, "topic ", topic_, " exists with ",
                        jobs.partitions_size(), " partitions; leave out --partitions");
@@ -121,6 +139,9 @@ class QueueCreation {
                                        .Check("max.message.bytes", larger)
                                        .value_or(absl::StrCat(jobs_.max_message_bytes));
     ASSIGN_OR_RETURN(const auto dead, Provide(wanted, arguments_.dead_letters.empty()));
+    if (SettingOf(dead, "retention.ms") != "-1")
+      std::cerr << "conclave: warning: topic " << dead.name()
+                << " deletes dead letters after its retention.ms" << std::endl;
     if (SettingOf(dead, kDeadLettersEnable) == "true" && !IsCompacted(dead))
       return absl::OkStatus();
     return MakeError(v1::INVALID_CONFIG, "topic ", dead.name(),
@@ -192,7 +213,7 @@ class QueueCreation {
   const Globals& globals_;
   const QueueCreateArguments& arguments_;
   AdminSession& session_;
-  const std::string topic_ = arguments_.topic.empty() ? arguments_.name : arguments_.topic;
+  std::string topic_ = arguments_.topic.empty() ? arguments_.name : arguments_.topic;
   QueueSettings settings_;
   TopicConfig jobs_;
   std::vector<std::string> created_;

@@ -44,6 +44,13 @@ absl::StatusOr<TopicChoice> ChooseTopics(AdminSession& session, const QueueState
     if (other.group() == name || other.group() == ProgressGroupOf(name)) continue;
     std::set<std::string> used;
     for (const v1::CommittedOffset& offset : other.offsets()) used.insert(offset.topic());
+    if (other.members() > 0) {
+      ASSIGN_OR_RETURN(const auto described, session.DescribeGroup(other.group()));
+      for (const v1::MemberDescription& member : described.members()) {
+        used.insert(member.topics().begin(), member.topics().end());
+        for (const auto& assigned : member.assignment()) used.insert(assigned.topic());
+      }
+    }
     if (other.type() == kShareGroupType) {
       ASSIGN_OR_RETURN(auto settings, session.SettingsOfGroup(other.group()));
       used.insert(settings[kDeadLetterTopic]);
@@ -57,10 +64,10 @@ absl::StatusOr<TopicChoice> DeleteQueueGroup(AdminSession& session, const std::s
                                              bool allow_deletion) {
   ASSIGN_OR_RETURN(const QueueState queue, QueueState::Load(session, name));
   RETURN_IF_ERROR(queue.settings.status());
-  if (!allow_deletion && (queue.progress.lag() > 0 || queue.progress.is_partial())) {
-    return MakeError(
-        v1::NON_EMPTY_GROUP, "queue ", Printable(name),
-        " may have unfinished jobs. Let workers finish them, or delete them with --allow-deletion");
+  if (!allow_deletion && (queue.progress.lag() != 0 || queue.progress.is_partial())) {
+    return MakeError(v1::NON_EMPTY_GROUP, "queue ", Printable(name),
+                     " may have unfinished jobs. Let workers finish them, or use --allow-deletion, "
+                     "which also deletes the topics of the queue");
   }
   ASSIGN_OR_RETURN(TopicChoice topics, ChooseTopics(session, queue, allow_deletion));
   v1::AlterConfigsRequest unset;
@@ -122,7 +129,7 @@ void AddQueueDeleteCommand(Command& queue, const Globals& globals, Run& run) {
       ->Suggest(Suggestion::kGroups);
   command->AddFlag("--allow-deletion", *allows,
                    "Also delete the topics NAME and NAME-dead with all jobs and dead letters, "
-                   "unless another group uses them");
+                   "unless another group that you may describe uses them");
   command->OnParsed([&globals, &run, name, allows] {
     run = [&globals, name, allows] {
       return WithSession(globals, [&](AdminSession& session) {
