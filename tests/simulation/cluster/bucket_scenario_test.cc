@@ -1,10 +1,12 @@
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <string>
 
 #include "absl/status/status.h"
 #include "broker/log/segments/segment.h"
 #include "broker/partition/replica/partition_reader.h"
+#include "common/base/error/error.h"
 #include "common/base/random/random.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
@@ -237,9 +239,14 @@ TEST_P(BucketScenario, ALateFirstUploadBringsNoDeletedRecordsBack) {
       "");
   cluster_.RunFor(Duration::Milliseconds(200));
   bool is_deleted = false;
-  cluster_.DeleteRecords("t", 0, Offset(2), [&](const absl::Status& status, const auto&) {
-    is_deleted = status.ok();
-  });
+  // With such a slow store, the upload and the deletion can take longer than one request waits.
+  const std::function<void()> request_deletion = [&] {
+    cluster_.DeleteRecords("t", 0, Offset(2), [&](const absl::Status& status, const auto&) {
+      is_deleted = status.ok();
+      if (IsRetriable(status)) request_deletion();
+    });
+  };
+  request_deletion();
   const auto has_come_back = [&] {
     return is_deleted &&
            plane().FindReplica(cluster_.LeaderOf("t", 0), cluster_.IdOf("t", 0))->reader().start() <
