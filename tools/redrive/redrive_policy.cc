@@ -4,6 +4,7 @@
 
 #include "absl/status/statusor.h"
 #include "absl/strings/str_cat.h"
+#include "common/base/bytes/printable.h"
 #include "common/base/error/error.h"
 #include "common/base/types/ids.h"
 #include "glog/logging.h"
