@@ -268,7 +268,8 @@ std::string Cluster::WhyNotWhole(const std::string& topic) {
   if (found == nullptr) return topic + " is not there";
   for (size_t i = 0; i < found->partitions.size(); ++i) {
     const int index = static_cast<int>(i);
-    if (LeaderOf(topic, index) < 0) return topic + "-" + std::to_string(i) + " is not led";
+    if (LeaderOf(topic, index) < 0)
+      return topic + "-" + std::to_string(i) + " is not led: " + found->partitions[i].note;
     if (found->partitions[i].future() != nullptr)
       return topic + "-" + std::to_string(i) + " moves to another directory";
     for (const PartitionReplica& member : found->partitions[i].replicas) {
