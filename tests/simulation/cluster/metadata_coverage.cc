@@ -1,6 +1,7 @@
 #include "tests/simulation/cluster/metadata_coverage.h"
 
 #include <algorithm>
+#include <cstdint>
 
 namespace conclave::cluster_sim {
 
@@ -8,11 +9,10 @@ void MetadataCoverage::Observe(const MetadataImage& image) {
   if (image.position().index <= newest_.index) return;
   newest_ = image.position();
   for (const auto& [id, topic] : image.topics_including_deleted()) {
-    const auto [known, added] = partitions_.try_emplace(id, topic->partitions);
-    if (added) continue;
-    CopyOnWriteVector<Partition>& before = known->second;
+    CopyOnWriteVector<Partition>& before = partitions_[id];
     for (size_t i = 0; i < topic->partitions.size(); ++i) {
       const Partition& now = topic->partitions[i];
+      if (now.isr.size() > 1) replicated_.insert({id, PartitionIndex(static_cast<int32_t>(i))});
       if (i >= before.size()) {
         before.push_back(now);
       } else if (before[i].partition_epoch != now.partition_epoch) {

@@ -2,10 +2,12 @@
 #define CONCLAVE_TESTS_SIMULATION_CLUSTER_METADATA_COVERAGE_H_
 
 #include <map>
+#include <set>
 #include <vector>
 
 #include "common/base/types/ids.h"
 #include "common/data/metadata/image.h"
+#include "common/data/metadata/partition.h"
 #include "common/data/metadata/position.h"
 #include "tests/simulation/cluster/coverage.h"
 
@@ -19,6 +21,8 @@ class MetadataCoverage {
 
   // Call this with the images of any node. Images that are not newer than the last one are ignored.
   void Observe(const MetadataImage& image);
+  // Returns true if the partition has never had more than one in-sync replica.
+  bool WasAlwaysAlone(const PartitionId& id) const { return !replicated_.contains(id); }
 
  private:
   void Compare(const Topic& topic, const Partition& before, const Partition& after);
@@ -28,6 +32,7 @@ class MetadataCoverage {
   MetadataPosition newest_;
   std::map<TopicId, CopyOnWriteVector<Partition>> partitions_;
   std::map<BrokerId, Broker> brokers_;
+  std::set<PartitionId> replicated_;
 };
 
 }  // namespace conclave::cluster_sim

@@ -357,7 +357,7 @@ class Run : private control_sim::ControlPlane::Observer {
   }
 
   // Acts as the operator for whom such a partition waits. These topics hold no records.
-  void ElectAnOnlyReplicaThatLostItsLog() {
+  void ElectIfTheLastInSyncLogIsLost() {
     const int active = cluster_.plane().Active();
     if (active < 0) return;
     const MetadataImage& image = cluster_.plane().ImageOf(active);
@@ -369,7 +369,11 @@ class Run : private control_sim::ControlPlane::Observer {
           partition.note.find("its journal is damaged") != std::string::npos ||
           (swarm_.loses_disks &&
            partition.note.find("returned without directory") != std::string::npos);
-      if (partition.replicas.size() > 1 || !topic.starts_with("topic-") || !has_lost_log) continue;
+      // A partition that was created while its other brokers were down has had only one in-sync
+      // replica.
+      if ((partition.replicas.size() > 1 && !metadata_.WasAlwaysAlone(id)) ||
+          !topic.starts_with("topic-") || !has_lost_log)
+        continue;
       // If the election fails, the next call repeats it.
       cluster_.ElectUncleanly(topic, id.index.value());
       return;
@@ -385,7 +389,7 @@ class Run : private control_sim::ControlPlane::Observer {
         cluster_.Break("not every topic is whole within " + SecondsText(kWholeWithin) + ": " +
                        cluster_.WhyNotEverythingIsWhole());
       }
-      ElectAnOnlyReplicaThatLostItsLog();
+      ElectIfTheLastInSyncLogIsLost();
       cluster_.RunFor(Duration::Milliseconds(100));
     }
     if (!cluster_.violation().empty()) return false;

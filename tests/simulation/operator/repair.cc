@@ -36,7 +36,7 @@ absl::Status UndeleteAndElect(const MetadataImage image, Model& model, RandomOpe
         admin.Send(admin_methods::kUndeleteTopic.name,
                    absl::StrCat("allow_loss: true topic_id: ", BytesText(id.ToBytes()), " name: '",
                                 image.FindTopicIncludingDeleted(id)->deletion->name,
-                                "' new_name: 'old-", unix_ms, "'")));
+                                "' new_name: 'old-", id.ToString(), "'")));
   }
   for (const PartitionId& id : image.PartitionsLedBy(kNoBroker)) {
     if (!model.MayNeedUncleanElection(id)) continue;
