@@ -11,6 +11,7 @@
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/types/strong_int.h"
+#include "common/data/feature/release.h"
 #include "common/data/link/linked_topics.h"
 #include "common/data/link/name_filter.h"
 #include "common/data/metadata/acl.h"
@@ -31,7 +32,7 @@ absl::Status CheckResource(const MetadataImage& image, const v1::LinkRecord& lin
                            const v1::UpdateLinkRequest::Resource& resource) {
   const Topic* topic = image.FindTopic(resource.name());
   const auto restricts = [&](const v1::Acl& acl) {
-    return image.security().acls->Contains(acl) ||
+    return image.security().acls->Contains(acl) || image.links().WasCopied(acl) ||
            (acl.deny() && filter.SelectsTopic(resource.name()));
   };
   const bool protects_new_topic = std::ranges::all_of(resource.acls(), restricts) &&
@@ -83,6 +84,10 @@ Batches CopiedAclBatches(uint64_t link, const std::vector<v1::Acl>& added,
   return batches;
 }
 
+bool DoesRemovalLast(const MetadataImage& image, const v1::Acl& copied) {
+  return !copied.deny() && image.feature_level() >= kCutLevel;
+}
+
 }  // namespace
 
 Change<v1::UpdateLinkResponse> ReplaceCopiedAcls(const MetadataImage& image,
@@ -96,7 +101,9 @@ Change<v1::UpdateLinkResponse> ReplaceCopiedAcls(const MetadataImage& image,
   std::vector<v1::Acl> added;
   for (const v1::UpdateLinkRequest::Resource& resource : request.resources()) {
     absl::Status valid = CheckResource(image, link, filter, resource);
-    const auto is_new = [&](const v1::Acl& acl) { return !present.Contains(acl); };
+    const auto is_new = [&](const v1::Acl& acl) {
+      return !present.Contains(acl) && !image.links().WasCopied(acl);
+    };
     const size_t count =
         valid.ok() ? static_cast<size_t>(std::ranges::count_if(resource.acls(), is_new)) : 0;
     if (count > 0 && present.size() + added.size() + count > kMaxAclsForLinks)
@@ -139,10 +146,27 @@ void NameCopyingLinks(const MetadataImage& image, v1::DeleteAclsResponse& respon
     if (link->is_finished() || link->settings().acls() == v1::LINK_ACLS_NONE) continue;
     const auto has_copy = [&](const v1::DeleteAclsResponse::Result& result) {
       return std::ranges::any_of(result.deleted(), [&](const v1::Acl& acl) {
-        return image.links().AclsOf(link->id()).Contains(acl);
+        return image.links().AclsOf(link->id()).Contains(acl) && !DoesRemovalLast(image, acl);
       });
     };
     if (std::ranges::any_of(response.results(), has_copy)) response.add_copying_links(link->name());
+  }
+}
+
+void RememberRemovedPermissions(const MetadataImage& image, Batches& batches) {
+  const auto links = image.links().All();
+  for (v1::MetadataBatch& batch : batches) {
+    for (int i = 0, removals = batch.records_size(); i < removals; ++i) {
+      const v1::Acl acl = batch.records(i).acl().acl();
+      for (const v1::LinkRecord* link : links) {
+        if (link->is_finished() || !DoesRemovalLast(image, acl) ||
+            !image.links().AclsOf(link->id()).Contains(acl))
+          continue;
+        v1::CopiedAclRecord& mark = *batch.add_records()->mutable_copied_acl();
+        *mark.mutable_acl() = acl;
+        mark.set_link_id(link->id());
+      }
+    }
   }
 }
 

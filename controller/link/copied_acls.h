@@ -20,6 +20,9 @@ Change<v1::UpdateLinkResponse> ReplaceCopiedAcls(const MetadataImage& image,
 void AdoptCopiedDenials(const MetadataImage& image, const v1::CreateAclsRequest& request, Now now,
                         Batches& batches);
 
+// Adds records to an operator's removal of ACLs, so that no link copies the ALLOW ACLs again.
+void RememberRemovedPermissions(const MetadataImage& image, Batches& batches);
+
 // Sets the field `copying_links`.
 void NameCopyingLinks(const MetadataImage& image, v1::DeleteAclsResponse& response);
 

@@ -21,6 +21,7 @@
 #include "conclave/v1/metadata_records.pb.h"
 #include "conclave/v1/security_records.pb.h"
 #include "controller/core/recovery/recovered_metadata.h"
+#include "controller/link/copied_acls.h"
 #include "controller/link/link_status.h"
 #include "controller/link/linked_topics.h"
 #include "gmock/gmock.h"
@@ -171,6 +172,28 @@ TEST_F(LinkChangesTest, ARecoveryOfTheQuorumPausesTheLink) {
   const auto recovered =
       RecoverMetadata(image_, QuorumId::FromRandom(1, 1), {LogIndex(100), Term(2)}, WallTime());
   EXPECT_TRUE(recovered->links.Find(7)->settings().is_paused());
+}
+
+TEST_F(LinkChangesTest, APermissionThatAnOperatorHasRemovedStaysRemoved) {
+  const v1::Acl acl =
+      metadata_testing::AclFor("m", v1::ACL_OPERATION_READ, v1::RESOURCE_TYPE_TOPIC, "t");
+  v1::MetadataBatch upgrade;
+  auto& level = *upgrade.add_records()->mutable_feature_level();
+  level.set_feature_level(kCutLevel);
+  level.set_required_level(kCutLevel);
+  Apply({upgrade});
+  ASSERT_EQ(CopyAcls("t", {acl}), v1::NONE);
+  Batches removal(1);
+  v1::AclRecord& record = *removal[0].add_records()->mutable_acl();
+  *record.mutable_acl() = acl;
+  record.set_removed(true);
+  RememberRemovedPermissions(image_, removal);
+  Apply(removal);
+  EXPECT_EQ(CopyAcls("t", {acl}), v1::NONE);
+  EXPECT_FALSE(image_.security().acls->Contains(acl));
+  EXPECT_EQ(CopyAcls("t", {}), v1::NONE);
+  EXPECT_EQ(CopyAcls("t", {acl}), v1::NONE);
+  EXPECT_TRUE(image_.security().acls->Contains(acl)) << "the source has granted it anew";
 }
 
 }  // namespace

@@ -124,7 +124,9 @@ void AddSecurityMethods(MethodRegistrar& methods, ControllerCore& core) {
   });
   methods.AddChange(security_methods::kDeleteAcls, [next, &core](const auto& request, Now now) {
     auto change = DeleteAcls(*next().acls, request, now);
-    if (change.ok()) NameCopyingLinks(core.speculative(), change->response);
+    if (!change.ok()) return change;
+    RememberRemovedPermissions(core.speculative(), change->batches);
+    NameCopyingLinks(core.speculative(), change->response);
     return change;
   });
   methods.AddChange(security_methods::kAlterQuotas, [next](const auto& request, Now now) {

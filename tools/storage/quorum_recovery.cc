@@ -213,11 +213,13 @@ raft::LogPosition QuorumRecovery::FirstPosition() const {
   return position;
 }
 
-absl::StatusOr<std::string> QuorumRecovery::Execute(QuorumId quorum, WallTime now) {
+absl::StatusOr<std::string> QuorumRecovery::Execute(QuorumId quorum, WallTime now,
+                                                    bool leaves_bucket) {
   const raft::LogPosition position = FirstPosition();
   ASSIGN_OR_RETURN(
-      const auto contents,
+      auto contents,
       controller::RecoverMetadata(*source().image, quorum, {position.index, position.term}, now));
+  if (leaves_bucket) contents.bucket.SetRecord({});
   // The controller stores its address when it becomes active.
   const Identity& identity = survivor().identity;
   ASSIGN_OR_RETURN(const auto voters,

@@ -38,7 +38,8 @@ class QuorumRecovery {
   // Backs up the data of the controller that becomes the only voter, inside its directory, and
   // writes the new quorum. Returns the path of the backup. After an error or a crash, the whole
   // recovery can be repeated.
-  absl::StatusOr<std::string> Execute(QuorumId quorum, WallTime now);
+  // With `leaves_bucket`, the cluster forgets its bucket, and changes nothing in it.
+  absl::StatusOr<std::string> Execute(QuorumId quorum, WallTime now, bool leaves_bucket = false);
 
  private:
   explicit QuorumRecovery(FileSystem& fs) : fs_(&fs) {}

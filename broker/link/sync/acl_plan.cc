@@ -187,16 +187,23 @@ void AclPlan::KeepDenialsOf(const std::set<std::string>& topics,
   }
 }
 
-void AclPlan::ReportRevoked(const std::set<std::string>& groups,
-                            const std::vector<v1::Acl>& copied) {
+bool AclPlan::OnlyRevoke(const std::string& group, const AclSet& present,
+                         const std::vector<v1::Acl>& copied) {
+  const AclResource resource{v1::RESOURCE_TYPE_GROUP, group};
+  if (!wanted.contains(resource)) return false;
+  const AclSet at_source = wanted.at(resource);
+  const bool lacks_permission = LeaveAlone(group, present);
+  std::vector<v1::Acl> missing_denials = at_source.ToList();
+  std::erase_if(missing_denials,
+                [&](const v1::Acl& acl) { return !acl.deny() || present.Contains(acl); });
+  AclSet& kept = wanted[resource];
   for (const v1::Acl& acl : copied) {
-    if (acl.deny() || acl.resource_type() != v1::RESOURCE_TYPE_GROUP ||
-        !groups.contains(acl.name()) || wanted[{v1::RESOURCE_TYPE_GROUP, acl.name()}].Contains(acl))
-      continue;
-    omissions.insert(absl::StrCat(
-        "the source has revoked the ACL '", SourceText(ToText(acl)),
-        "'. It stays, because the group has other offsets here. Run 'conclave acl remove'"));
+    if (acl.resource_type() != resource.first || acl.name() != group) continue;
+    const bool is_denied = std::ranges::any_of(
+        missing_denials, [&](const v1::Acl& denial) { return MayRestrict(denial, acl); });
+    if (acl.deny() || (at_source.Contains(acl) && !is_denied)) kept.Add(acl);
   }
+  return lacks_permission;
 }
 
 }  // namespace conclave::link

@@ -44,8 +44,10 @@ struct AclPlan {
 
   // Keeps the DENY ACLs in `copied` for these topics.
   void KeepDenialsOf(const std::set<std::string>& topics, const std::vector<v1::Acl>& copied);
-  // Names each ALLOW ACL in `copied` that the source has revoked for one of these groups.
-  void ReportRevoked(const std::set<std::string>& groups, const std::vector<v1::Acl>& copied);
+  // Like LeaveAlone(), but removes the group's ALLOW ACLs in `copied` that the source has revoked,
+  // or has restricted by a denial that is not `present`.
+  bool OnlyRevoke(const std::string& group, const AclSet& present,
+                  const std::vector<v1::Acl>& copied);
 
   // The ACLs to copy, by resource. Each resource has an entry, unless its name is "*".
   std::map<AclResource, AclSet> wanted;

@@ -101,7 +101,7 @@ TEST(AclPlanTest, ADenialStaysWhileItRestrictsAnAclThatTheSourceHasRevoked) {
   EXPECT_FALSE(stays(ReadAcl("User:admin", "*", false, false), {}));
 }
 
-TEST(AclPlanTest, KeepsTheDenialOfADeletedTopicAndNamesARevokedPermission) {
+TEST(AclPlanTest, KeepsTheDenialsOfADeletedTopic) {
   std::vector<v1::Acl> copied(2);
   for (v1::Acl& acl : copied) {
     acl.set_name("x");
@@ -113,9 +113,25 @@ TEST(AclPlanTest, KeepsTheDenialOfADeletedTopicAndNamesARevokedPermission) {
   }
   AclPlan plan;
   plan.KeepDenialsOf({"x"}, copied);
-  plan.ReportRevoked({"x"}, copied);
   EXPECT_TRUE(plan.wanted.at({v1::RESOURCE_TYPE_TOPIC, "x"}).Contains(copied[0]));
-  EXPECT_EQ(plan.omissions.size(), 1U);
+  EXPECT_EQ(plan.wanted.size(), 1U);
+}
+
+TEST(AclPlanTest, OnlyTakesItsOwnPermissionsFromAGroupWithOtherOffsets) {
+  const auto acl = [](const std::string& user, bool deny = false) {
+    return ReadAcl("User:" + user, "g", false, deny);
+  };
+  const std::vector<v1::Acl> copied = {acl("kept"), acl("revoked"), acl("denied"),
+                                       acl("old", true)};
+  AclSet present;
+  for (const v1::Acl& each : copied) present.Add(each);
+  const AclResource group{v1::RESOURCE_TYPE_GROUP, "g"};
+  AclPlan plan =
+      *AclPlan::Make({acl("kept"), acl("new"), acl("denied"), acl("denied", true)}, {group}, false);
+  EXPECT_TRUE(plan.OnlyRevoke("g", present, copied));
+  EXPECT_EQ(plan.wanted.at(group).size(), 2U);
+  EXPECT_TRUE(plan.wanted.at(group).Contains(acl("kept")));
+  EXPECT_TRUE(plan.wanted.at(group).Contains(acl("old", true)));
 }
 
 }  // namespace

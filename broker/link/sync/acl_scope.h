@@ -20,7 +20,7 @@ struct AclScope {
   static Future<AclScope> Find(const LinkClusters& ends, const MirroredGroups& groups);
 
   std::set<AclResource> resources;
-  // The link changes no ACLs of groups that are in use in this cluster: moved groups, and groups
+  // The link adds no ACLs to groups that are in use in this cluster: moved groups, and groups
   // with offsets that the link has not copied. Otherwise the source could gain control of any
   // group's ACLs by committing an offset under its name.
   std::set<std::string> moved_groups;

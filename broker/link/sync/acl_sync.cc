@@ -23,14 +23,15 @@
 namespace conclave::link {
 namespace {
 
-void SpareProtectedGroups(const AclScope& scope, const AclSet& present, AclPlan& plan) {
+void SpareProtectedGroups(const AclScope& scope, const AclSet& present,
+                          const std::vector<v1::Acl>& copied, AclPlan& plan) {
   const auto report = [&plan](const std::string& group, const char* why) {
     plan.omissions.insert(absl::StrCat("the permissions for group ", SourceText(group),
                                        " are not copied, because ", why));
   };
   for (const std::string& group : scope.moved_groups) plan.LeaveAlone(group, present);
   for (const std::string& group : scope.groups_with_other_offsets) {
-    if (plan.LeaveAlone(group, present))
+    if (plan.OnlyRevoke(group, present, copied))
       report(group, "it has other offsets here than those that the link copies");
   }
   for (const std::string& group : scope.groups_with_own_acls) {
@@ -64,7 +65,7 @@ std::vector<v1::UpdateLinkRequest> AclRequests(const MetadataImage& image, uint6
   for (const auto& [resource, wanted] : plan.wanted) {
     const std::vector<v1::Acl> acls = wanted.ToList();
     if (!with_removals.contains(resource) && std::ranges::all_of(acls, [&](const auto& acl) {
-          return image.security().acls->Contains(acl);
+          return image.security().acls->Contains(acl) || image.links().WasCopied(acl);
         }))
       continue;
     if (count >= kAclsAtOnce) {
@@ -103,16 +104,19 @@ Future<absl::StatusOr<std::vector<std::string>>> SyncAcls(const LinkClusters& en
     plan.ReportSurplus(OwnAcls(ends.local.image(), ends.link.id()), *acls);
   plan.KeepNeededDenials(CopiedAcls(ends.local.image(), ends.link.id()),
                          OwnAcls(ends.local.image(), ends.link.id()), *acls);
-  for (const std::string& topic : scope.deleted_topics)
-    plan.AllowNothingNew({v1::RESOURCE_TYPE_TOPIC, topic}, *ends.local.image().security().acls);
   const std::vector<v1::Acl> copied = CopiedAcls(ends.local.image(), ends.link.id());
+  // The plan must keep the copied ACLs that an operator has removed, or the link would forget that
+  // removal.
+  AclSet present = *ends.local.image().security().acls;
+  for (const v1::Acl& acl : copied) present.Add(acl);
+  for (const std::string& topic : scope.deleted_topics)
+    plan.AllowNothingNew({v1::RESOURCE_TYPE_TOPIC, topic}, present);
   // The source removes the denials of a deleted topic, but the mirror still has its records.
   std::set<std::string> kept = scope.deleted_topics;
   std::erase_if(kept,
                 [&](const auto& name) { return ends.local.image().FindTopic(name) == nullptr; });
   plan.KeepDenialsOf(kept, copied);
-  plan.ReportRevoked(scope.groups_with_other_offsets, copied);
-  SpareProtectedGroups(scope, *ends.local.image().security().acls, plan);
+  SpareProtectedGroups(scope, present, copied, plan);
   omissions.insert(omissions.end(), plan.omissions.begin(), plan.omissions.end());
   for (const v1::Acl& acl : plan.wildcards.ToList()) {
     // The link's own permissions at the source are of no use here.

@@ -104,6 +104,11 @@ void LinkState::ForgetTopic(TopicId topic) {
   if (topics_->contains(topic)) topics_.Edit().erase(topic);
 }
 
+bool LinkState::WasCopied(const v1::Acl& acl) const {
+  return std::ranges::any_of(*links_,
+                             [&](const auto& link) { return link.second.acls->Contains(acl); });
+}
+
 void LinkState::ForgetAcl(const v1::Acl& acl) {
   if (empty()) return;
   for (auto& [id, link] : links_.Edit()) {

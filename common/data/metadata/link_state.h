@@ -50,6 +50,9 @@ class LinkState {
   bool HasSourceCommit(uint64_t digest) const;
   // Returns the ACLs that a link has created. The link must exist.
   const AclSet& AclsOf(uint64_t link) const { return *links_->at(link).acls; }
+  // Returns true if a link has copied the ACL. An operator may have removed it since; see
+  // v1::CopiedAclRecord.
+  bool WasCopied(const v1::Acl& acl) const;
 
   // Returns the records from which a replay builds this state.
   std::vector<v1::MetadataRecord> ToRecords() const;

@@ -197,9 +197,10 @@ absl::Status MetadataReplay::Replay(const v1::User& record) {
 absl::Status MetadataReplay::Replay(const v1::AclRecord& record) {
   const absl::Status valid = CheckAcl(record.acl());
   if (!valid.ok()) return InvalidRecord(std::string(valid.message()));
+  const bool was_copied = image_.links().WasCopied(record.acl());
   if (record.removed()) EditLinks().ForgetAcl(record.acl());
   AclSet& acls = EditSecurity().acls.Edit();
-  if (record.removed() ? acls.Remove(record.acl()) : acls.Add(record.acl()))
+  if (record.removed() ? acls.Remove(record.acl()) || was_copied : acls.Add(record.acl()))
     return absl::OkStatus();
   return InvalidRecord(absl::StrCat("the ACL '", ToText(record.acl()),
                                     record.removed() ? "' does not exist" : "' exists already"));
@@ -336,9 +337,8 @@ absl::Status MetadataReplay::Replay(const v1::LinkedPartitionRecord& record) {
 }
 
 absl::Status MetadataReplay::Replay(const v1::CopiedAclRecord& record) {
-  if (image_.links().Find(record.link_id()) == nullptr || !CheckAcl(record.acl()).ok() ||
-      !image_.security().acls->Contains(record.acl())) {
-    return InvalidRecord("a copied ACL or its link does not exist");
+  if (image_.links().Find(record.link_id()) == nullptr || !CheckAcl(record.acl()).ok()) {
+    return InvalidRecord("a copied ACL is invalid, or its link does not exist");
   }
   EditLinks().AddAcl(record.link_id(), record.acl());
   return absl::OkStatus();

@@ -32,6 +32,7 @@ namespace {
 struct RecoverArguments {
   std::vector<std::string> controllers;
   std::vector<std::string> brokers;
+  std::string broker_disks;
   bool yes = false;
 };
 
@@ -79,11 +80,6 @@ void PrintPlan(const QuorumRecovery& recovery, std::ostream& out) {
   } else if (image.topics_including_deleted().empty()) {
     out << "WARNING: this metadata has no topics. You probably need --from-broker.\n";
   }
-  if (image.bucket().is_set()) {
-    out << "WARNING: stop here if the disks of the BROKERS come from snapshots. Groups would get "
-           "newer offsets\nfrom the bucket and skip records, and newer topics would lose their "
-           "backup.\nSee \"Snapshots of disks\" in docs/bucket.md.\n";
-  }
   out << "What may be lost: all topics, partitions, settings and reassignments that it lacks.\n"
          "A broker that knows such a change stays fenced and keeps its logs.\n"
          "A broker that was down during such a change joins, and old retention settings can then "
@@ -97,12 +93,26 @@ int Recover(const Globals& globals, const RecoverArguments& arguments) {
   PosixFileSystem fs;
   auto recovery = QuorumRecovery::Prepare(fs, arguments.controllers, arguments.brokers);
   if (!recovery.ok()) return Report(recovery.status());
+  const bool has_bucket = recovery->source().image->bucket().is_set();
+  if (has_bucket && arguments.broker_disks.empty()) {
+    return Report(
+        MakeError(v1::INVALID_REQUEST,
+                  "the cluster has a bucket, which does not fit brokers with older disks: groups "
+                  "would skip records. Add --broker-disks current, or --broker-disks snapshots if "
+                  "the disks of the brokers are copies from an earlier time. Nothing was changed"));
+  }
+  const bool leaves_bucket = has_bucket && arguments.broker_disks == "snapshots";
   PrintPlan(*recovery, Explanations(globals));
+  if (leaves_bucket) {
+    Explanations(globals)
+        << "WARNING: the cluster gives up its bucket, and has only the records on its disks.\n"
+           "The bucket stays as it is, so that you can restore it into a new cluster.\n\n";
+  }
   if (!arguments.yes && !AskForConfirmation()) return kRefused;
   Random random(EntropySeed());
   const uint64_t high = random.Next();
   const QuorumId quorum = QuorumId::FromRandom(high, random.Next());
-  const auto backup = recovery->Execute(quorum, SystemClock().WallNow());
+  const auto backup = recovery->Execute(quorum, SystemClock().WallNow(), leaves_bucket);
   if (!backup.ok()) return Report(backup.status());
   const int32_t voter = recovery->survivor().identity.node_id;
   if (globals.json()) {
@@ -277,6 +287,11 @@ void AddRecoveryCommands(Command& quorum, const Globals& globals, Run& run) {
                   "A data directory of a broker, which may be running (repeatable). A copy of its "
                   "meta.properties and snapshots/ is enough")
       ->Suggest(Suggestion::kFiles);
+  recover
+      ->AddOption("--broker-disks", recovery->broker_disks,
+                  "Whether the disks of the brokers are current, or snapshots from an earlier "
+                  "time. Required if the cluster has a bucket")
+      ->Check(OneOf({"current", "snapshots"}));
   recover->AddFlag("--yes", recovery->yes, "Do not ask for confirmation");
   recover->Footer(
       "The command uses the newest metadata that has every change that the given brokers know.\nIt "

@@ -121,8 +121,7 @@ int RemoveAcls(const Globals& globals, AdminSession& session, const Acls& acls) 
     }
     for (const std::string& link : response->copying_links()) {
       std::cerr << "conclave: warning: link " << link
-                << " has copied such an ACL, and may copy it again. Remove it at the source, too, "
-                   "or add a denial here"
+                << " has copied such an ACL, and may copy it again. Remove it at the source, too"
                 << std::endl;
     }
     for (int i = 0; i < std::min(request.filters_size(), response->results_size()); ++i) {
