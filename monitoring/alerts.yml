@@ -328,6 +328,15 @@ groups:
             is only compacted. To use other brokers, see 'Move replicas to other brokers' in
             docs/operations.md.
 
+      - alert: ConclaveBrokerDemoted
+        expr: conclave_brokers_demoted > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Brokers that are demoted: {{ $value }}"
+          description: >-
+            Producers do not wait for such a broker, so new records have one copy less. Run
+            'conclave cluster health', and see 'A broker is slow' in docs/operations.md.
+
       - alert: ConclaveDiskHangs
         expr: conclave_disk_hangs > 0
         labels: {severity: warning}

@@ -169,6 +169,7 @@ tests:
     input_series:
       - {series: 'conclave_controller_active{job="conclave", instance="c1"}', values: 1x20}
       - {series: 'conclave_disk_full{job="conclave", instance="b1"}', values: 0x3 1x4 0x10}
+      - {series: 'conclave_brokers_demoted{job="conclave", instance="c1"}', values: 0x3 1x4 0x10}
       - {series: 'conclave_disk_hangs{job="conclave", instance="b2"}', values: 0x3 1x4 0x10}
       - {series: 'conclave_damaged_replicas{job="conclave", instance="b3"}', values: 0x3 5x4 0x10}
       - {series: 'conclave_compaction_failing_replicas{job="conclave", instance="b3"}', values: 0x3 2x4 0x10}
@@ -178,6 +179,7 @@ tests:
         eval_time: 1m
         exp_samples:
           - {labels: '{alertname="ConclaveDiskFull", instance="b1"}', value: 1}
+          - {labels: '{alertname="ConclaveBrokerDemoted", instance="c1"}', value: 1}
           - {labels: '{alertname="ConclaveDiskHangs", instance="b2"}', value: 1}
           - {labels: '{alertname="ConclaveDamagedReplicas", instance="b3"}', value: 1}
           - {labels: '{alertname="ConclaveCompactionFails", instance="b3"}', value: 1}

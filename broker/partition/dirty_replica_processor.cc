@@ -1,6 +1,7 @@
 #include "broker/partition/dirty_replica_processor.h"
 
 #include <algorithm>
+#include <optional>
 
 namespace conclave::broker {
 namespace {
@@ -58,6 +59,10 @@ void DirtyReplicaProcessor::StartSync(Replica& replica) {
                             const log::LogSync& done, const absl::Status& result) {
                           if (!done.low_priority())
                             disk_.SyncFinished(started, executor_.clock().Now());
+                          outputs_.delays.AddSync(done.low_priority()
+                                                      ? std::nullopt
+                                                      : std::optional(done.finished_at() - started),
+                                                  done.new_bytes());
                           FinishSync(id, incarnation, done, result);
                         }});
 }

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "broker/partition/disk/delay_meter.h"
 #include "broker/partition/disk/disk_hang_detector.h"
 #include "broker/partition/disk/shard_run_state.h"
 #include "broker/partition/disk/sync_job.h"
@@ -39,6 +40,7 @@ class DirtyReplicaProcessor {
     IsrChangeSender& isr_changes;
     JournalSpaceReclaimer& journal;
     FileChangeRunner& changes;
+    DelayMeter& delays;
   };
 
   DirtyReplicaProcessor(LocalPartitionRegistry& partitions, DirtyReplicaQueue& pending,

@@ -39,7 +39,7 @@ ReplicaManager::ReplicaManager(Options options, Environment environment, SharedD
                [this](const std::vector<PartitionId>& changed) { processor_.Process(changed); }),
       reads_(environment_.readers, environment_.executor),
       sender_({.cluster_id = options_.cluster_id, .self = self()}, partitions_, pending_, image_,
-              reads_, *options_.copy_pace, environment_.executor),
+              reads_, *options_.copy_pace, delays_, environment_.executor),
       receiver_(
           {.cluster_id = options_.cluster_id,
            .self = self(),
@@ -57,7 +57,8 @@ ReplicaManager::ReplicaManager(Options options, Environment environment, SharedD
       journal_(directory_->journal(), partitions_, pending_, logs_, environment_.syncs,
                environment_.executor, options_.shard),
       processor_(partitions_, pending_, run_state_, environment_.syncs, disk_,
-                 {sender_, receiver_, isr_changes_, journal_, changes_}, environment_.executor),
+                 {sender_, receiver_, isr_changes_, journal_, changes_, delays_},
+                 environment_.executor),
       opener_({.self = self(),
                .replica_lag_time_max = options_.replica_lag_time_max,
                .free_bytes_min = options_.free_bytes_min,
@@ -411,6 +412,7 @@ void ReplicaManager::RetryFailedCreations() {
 
 void ReplicaManager::EverySecond() {
   disk_.Tick(environment_.executor.clock().Now(), reads_.OldestUrgentRead());
+  delays_.SetTotals(reads_.finished(), traffic().TotalBytes());
   sender_.Tick();
   receiver_.Tick();
   environment_.executor.PostAfter(Duration::Seconds(1), [this] { EverySecond(); });

@@ -17,6 +17,7 @@
 #include "broker/log/checkpoints/partition_file.h"
 #include "broker/partition/dirty_replica_processor.h"
 #include "broker/partition/disk/data_directory.h"
+#include "broker/partition/disk/delay_meter.h"
 #include "broker/partition/disk/disk_hang_detector.h"
 #include "broker/partition/disk/file_work_queue.h"
 #include "broker/partition/disk/free_space_monitor.h"
@@ -191,6 +192,8 @@ class ReplicaManager {
   const ReplicationReceiver& receiver() const { return receiver_; }
   // Detects whether the disk hangs. May be used on any thread.
   DiskHangDetector& disk() { return disk_; }
+  // May be used on any thread.
+  DelayMeter& delays() { return delays_; }
   // True from the time at which the partitions get their roles until the broker stops. During this
   // time, the executor never waits for the disk.
   bool is_serving() const { return has_roles_ && run_state_.IsRunning(); }
@@ -265,6 +268,7 @@ class ReplicaManager {
   DirtyReplicaQueue pending_;
   MetadataImage image_;
   ReadScheduler reads_;
+  DelayMeter delays_;
   ReplicationSender sender_;
   ReplicationReceiver receiver_;
   IsrChangeSender isr_changes_;

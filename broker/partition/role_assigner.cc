@@ -11,6 +11,7 @@
 #include "common/base/types/deletion_reason.h"
 #include "common/data/config/topic_config.h"
 #include "common/data/metadata/broker.h"
+#include "common/data/metadata/demotion.h"
 #include "common/data/metadata/offsets_topic.h"
 #include "common/data/metadata/partition_tier.h"
 #include "conclave/v1/link_records.pb.h"
@@ -29,6 +30,7 @@ bool MayLead(const Partition& partition, const Replica& replica) {
 
 // Returns only the brokers of the partition, because each leader keeps its own copy.
 std::map<BrokerId, replication::LeaderReplica::BrokerInfo> BrokersOf(const MetadataImage& image,
+                                                                     TopicId topic,
                                                                      const Partition* partition) {
   std::map<BrokerId, replication::LeaderReplica::BrokerInfo> brokers;
   if (partition == nullptr) return brokers;
@@ -39,8 +41,10 @@ std::map<BrokerId, replication::LeaderReplica::BrokerInfo> BrokersOf(const Metad
       const BrokerDirectory* directory = broker.FindDirectory(partition->DirectoryOn(member));
       if (member != id && directory == nullptr) continue;
       const bool is_online = directory != nullptr && !directory->offline;
-      brokers[member] = {broker.epoch, broker.IsEligible() && is_online,
-                         is_online && directory->cannot_write};
+      brokers[member] = {
+          broker.epoch,
+          broker.IsEligible() && is_online && !MustStayOutOfIsr(image, topic, *partition, member),
+          is_online && directory->cannot_write};
     }
   }
   return brokers;
@@ -63,8 +67,9 @@ void RoleAssigner::ApplyBrokers() {
   parts_.receiver.SetBrokers(std::move(addresses));
   parts_.partitions.ForEachReplica([this](Replica& replica) {
     if (replica.leader() == nullptr) return;
-    replica.leader()->SetBrokers(BrokersOf(image_, image_.FindPartition(replica.id())),
-                                 parts_.executor.clock().Now());
+    replica.leader()->SetBrokers(
+        BrokersOf(image_, replica.id().topic, image_.FindPartition(replica.id())),
+        parts_.executor.clock().Now());
     parts_.pending.Add(replica);
   });
 }
@@ -84,6 +89,7 @@ ReplicaMetadata RoleAssigner::MetadataOf(const Topic& topic, const Partition& pa
   const BrokerId member = shard_.MemberIn(partition);
   if (partition.leader == member) metadata.elected_in = partition.leader_epoch;
   metadata.is_in_isr = partition.InIsr(member);
+  metadata.is_demoted = IsDemoted(image_, partition, member);
   metadata.is_future = IsFutureId(member);
   metadata.is_being_added =
       metadata.is_future || (partition.IsBeingAdded(member) && !metadata.is_in_isr);
@@ -156,11 +162,12 @@ void RoleAssigner::BecomeLeader(const Topic& topic, const Partition& partition, 
   if (partition.flush_policy == v1::FLUSH_POLICY_REPLICATED) {
     state.flush_policy = replication::FlushPolicy::kReplicated;
   } else {
+    if (partition.HasSyncQuorum()) state.flush_policy = replication::FlushPolicy::kQuorum;
     state.elr.insert(state.elr.end(), partition.stopped_uncleanly.begin(),
                      partition.stopped_uncleanly.end());
   }
   const size_t min_isr = EffectiveMinInsyncReplicas(topic.configs, partition.ReplicasForMinIsr());
-  replica.Lead(state, static_cast<int>(min_isr), BrokersOf(image_, &partition));
+  replica.Lead(state, static_cast<int>(min_isr), BrokersOf(image_, topic.id, &partition));
   if (hands_over_all_) PrepareHandover(replica.id());
 }
 

@@ -385,6 +385,7 @@ void LeaderReplica::SetFlushPolicy(FlushPolicy policy) {
 void LeaderReplica::SetBrokers(std::map<BrokerId, BrokerInfo> brokers, MonotonicTime) {
   brokers_ = std::move(brokers);
   MaybeExpandAny();
+  MaybeReportSynced();
 }
 
 void LeaderReplica::ProposalRefused(MonotonicTime now) {
@@ -486,8 +487,34 @@ std::set<BrokerId> LeaderReplica::Electable() const {
   return electable;
 }
 
+FlushPolicy LeaderReplica::WantedPolicy(size_t in_sync) const {
+  const bool needs_all = flush_policy_ == FlushPolicy::kQuorum && (in_sync < 3 || IsMoving());
+  return needs_all ? FlushPolicy::kFsync : flush_policy_;
+}
+
+bool LeaderReplica::HasLostQuorumMember() const {
+  return state_.flush_policy == FlushPolicy::kQuorum && !state_.elr.empty();
+}
+
+bool LeaderReplica::MaySkipLastSync() const {
+  return state_.flush_policy == FlushPolicy::kQuorum &&
+         WantedPolicy(state_.isr.size()) == FlushPolicy::kQuorum && !proposed_synced_;
+}
+
+Offset LeaderReplica::QuorumEnd() const {
+  Offset end = log_position_.end;
+  Offset least_durable = log_position_.durable;
+  for (const auto& [broker, follower] : followers_) {
+    if (!InIsr(broker) && !(proposed_ && proposed_->contains(broker))) continue;
+    const LogPosition& log = *follower.acknowledged;
+    end = std::min({end, log.end, std::max(log.durable, least_durable)});
+    least_durable = std::min(least_durable, log.durable);
+  }
+  return end;
+}
+
 void LeaderReplica::AdvanceHighWatermark() {
-  if (resigned_ || !HasMinimumIsr()) return;
+  if (resigned_ || !HasMinimumIsr() || HasLostQuorumMember()) return;
   Offset least = Counted(log_position_);
   for (const BrokerId broker : MaximalIsr()) {
     if (broker == config_.self) continue;
@@ -497,6 +524,9 @@ void LeaderReplica::AdvanceHighWatermark() {
     if (it == followers_.end() || !it->second.acknowledged) return;
     least = std::min(least, Counted(*it->second.acknowledged));
   }
+  // The disk of a replica that has not synced the records of earlier epochs may still have
+  // truncated ones, with which it could win an election.
+  if (least >= epoch_start_ && MaySkipLastSync()) least = QuorumEnd();
   for (const auto& [broker, follower] : followers_) {
     if (IsJoining(broker, follower)) least = std::min(least, Counted(*follower.acknowledged));
   }
@@ -582,25 +612,33 @@ void LeaderReplica::MaybeShrink(MonotonicTime now) {
   if (isr.size() < state_.isr.size()) Propose(isr);
 }
 
-bool LeaderReplica::CanReportSynced() const {
-  if (flush_policy_ != FlushPolicy::kFsync || state_.flush_policy == FlushPolicy::kFsync) {
-    return false;
-  }
+bool LeaderReplica::NeedsSyncReport(size_t in_sync) const {
+  return flush_policy_ != FlushPolicy::kReplicated &&
+         (state_.flush_policy != WantedPolicy(in_sync) || HasLostQuorumMember());
+}
+
+bool LeaderReplica::CanReportSynced(const std::set<BrokerId>& isr) const {
   // Below the minimum ISR, replicas that have left the ISR may become the leader. It is unknown
   // what they have synced.
-  if (!HasMinimumIsr() || log_position_.durable < high_watermark_) return false;
-  const std::set<BrokerId> members = MaximalIsr();
-  return std::all_of(members.begin(), members.end(), [this](BrokerId broker) {
-    if (broker == config_.self) return true;
+  if (!NeedsSyncReport(isr.size()) || !HasMinimumIsr() || static_cast<int>(isr.size()) < min_isr_)
+    return false;
+  // An earlier leader may have committed all records of earlier epochs. The report may also end a
+  // move, which may change the leader.
+  const Offset needed = std::max(high_watermark_, IsMoving() ? acknowledged_early_ : epoch_start_);
+  return std::ranges::all_of(isr, [&](BrokerId broker) {
+    if (broker == config_.self) return log_position_.durable >= needed;
     const auto it = followers_.find(broker);
     return it != followers_.end() && it->second.acknowledged &&
-           it->second.acknowledged->durable >= high_watermark_;
+           it->second.acknowledged->durable >= needed;
   });
 }
 
 void LeaderReplica::MaybeReportSynced() {
-  if (proposed_ || resigned_ || last_seen_ < propose_not_before_ || !CanReportSynced()) return;
-  Propose({state_.isr.begin(), state_.isr.end()});
+  if (proposed_ || resigned_ || last_seen_ < propose_not_before_ ||
+      !NeedsSyncReport(state_.isr.size()))
+    return;
+  const std::set<BrokerId> isr(state_.isr.begin(), state_.isr.end());
+  if (CanReportSynced(isr)) Propose(isr);
 }
 
 bool LeaderReplica::HasNoActiveFollower(MonotonicTime now) const {
@@ -649,7 +687,7 @@ void LeaderReplica::ForgetProposal() {
 LeaderReplica::Proposal LeaderReplica::ProposalOf(const std::set<BrokerId>& isr) {
   Proposal proposal;
   proposal.partition_epoch = state_.partition_epoch;
-  proposal.synced = CanReportSynced();
+  proposal.synced = CanReportSynced(isr);
   // An earlier proposal with `synced` may still be applied, so do not reset this here.
   proposed_synced_ = proposed_synced_ || proposal.synced;
   for (const BrokerId broker : isr) {

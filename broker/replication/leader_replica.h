@@ -70,9 +70,9 @@ class LeaderReplica {
     Offset high_watermark;
   };
 
-  // The registration of a broker. `eligible` is false if the broker is fenced or stopping; it
-  // cannot be added to an ISR then. If `cannot_write` is true, it is added only to an ISR below the
-  // minimum, because it would delay every acknowledgement.
+  // The registration of a broker. `eligible` is false if the broker is fenced or stopping, or is
+  // demoted and not needed; it cannot be added to an ISR then. If `cannot_write` is true, it is
+  // added only to an ISR below the minimum, because it would delay every acknowledgement.
   struct BrokerInfo {
     BrokerEpoch epoch;
     bool eligible = false;
@@ -255,8 +255,8 @@ class LeaderReplica {
   struct Proposal {
     PartitionEpoch partition_epoch;
     std::vector<IsrMember> isr;
-    // True if every replica in the ISR is synced up to the high watermark, so that kFsync can take
-    // effect.
+    // True if every replica in the ISR is synced up to the high watermark, so that kFsync or
+    // kQuorum can take effect.
     bool synced = false;
     // True if the leader asks the controller to elect another replica, because the ISR is below its
     // minimum and no follower is active.
@@ -322,13 +322,23 @@ class LeaderReplica {
   bool HasMissedTombstones(const Follower& follower, Offset log_end) const;
   BeginAt StartOver(Follower& follower) const;
   bool IsReplica(BrokerId broker) const;
-  // Returns the offset that counts for the high watermark: the durable offset (kFsync) or the log
-  // end offset (kReplicated).
+  // Returns the offset that counts for the high watermark: the durable offset (kFsync and kQuorum)
+  // or the log end offset (kReplicated).
   Offset Counted(const LogPosition& log) const;
   // Returns the maximal ISR (KIP-497): the committed ISR and all members of a proposed one.
   std::set<BrokerId> MaximalIsr() const;
   // Returns the replicas that the controller may elect: the maximal ISR and the ELR.
   std::set<BrokerId> Electable() const;
+  // Returns the flush policy that the controller sets after Proposal::synced.
+  FlushPolicy WantedPolicy(size_t in_sync) const;
+  // Returns true if a replica has left the ISR under kQuorum. It stays electable until the others
+  // have synced everything, so nothing may be committed without it
+  // (docs/decisions/0103-quorum-flush-policy.md).
+  bool HasLostQuorumMember() const;
+  bool MaySkipLastSync() const;
+  // Returns the end of the records that the whole maximal ISR has, and that all but one have
+  // synced. All must have acknowledged a position.
+  Offset QuorumEnd() const;
   void AdvanceHighWatermark();
   void ReleaseCommitted();
   void FailIfUnderMinimum();
@@ -344,9 +354,10 @@ class LeaderReplica {
   void MaybeExpand(BrokerId broker);
   void MaybeExpandAny();
   void MaybeShrink(MonotonicTime now);
-  // Returns true if the leader may ask the controller to complete a pending switch of the flush
-  // policy to kFsync.
-  bool CanReportSynced() const;
+  // Returns true if the partition's flush policy or its ELR must change, which needs
+  // Proposal::synced.
+  bool NeedsSyncReport(size_t in_sync) const;
+  bool CanReportSynced(const std::set<BrokerId>& isr) const;
   void MaybeReportSynced();
   // Returns true if the ISR is below its minimum and no follower is active, although another
   // replica could lead.

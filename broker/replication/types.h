@@ -50,9 +50,9 @@ struct IsrMember {
   friend constexpr auto operator<=>(const IsrMember&, const IsrMember&) = default;
 };
 
-// When a replica may acknowledge records: after they are synced to disk, or after they are in its
-// log.
-enum class FlushPolicy { kFsync, kReplicated };
+// Says how many in-sync replicas must have synced a record before its commit: all, all but one, or
+// none.
+enum class FlushPolicy { kFsync, kQuorum, kReplicated };
 
 // The part of a partition's metadata that replication needs.
 struct PartitionState {
@@ -63,14 +63,14 @@ struct PartitionState {
   std::vector<BrokerId> replicas;
   std::vector<BrokerId> isr;
   // The replicas outside the ISR that the controller may elect: the eligible leader replicas
-  // (KIP-966), and those that have lost power under kFsync.
+  // (KIP-966), and those that have lost power under kFsync or kQuorum.
   std::vector<BrokerId> elr;
   // Replicas that an unfinished reassignment is adding. They may be far behind for a long time, and
   // do not count towards the minimum ISR.
   std::vector<BrokerId> added;
   // The flush policy in the partition's metadata; see PartitionRecord.flush_policy. With kFsync,
   // the controller assumes that a replica that stops uncleanly loses no acknowledged records. The
-  // leader may therefore count unsynced records only while this is kReplicated.
+  // leader may therefore count unsynced records only as far as this policy allows.
   FlushPolicy flush_policy = FlushPolicy::kFsync;
   // True if an unfinished reassignment removes replicas.
   bool removes_replicas = false;

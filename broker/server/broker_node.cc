@@ -270,11 +270,7 @@ void BrokerNode::Start(const std::string& endpoint,
       ControllerSession::Events{
           .metadata_index = [this] { return image().position().index; },
           .add_directories = std::bind_front(&ShardSet::DescribeAtStart, &shards_),
-          .add_reports =
-              [this](v1::BrokerHeartbeat& heartbeat) {
-                shards_.AddReports(heartbeat);
-                contact_service_.AddReports(heartbeat);
-              },
+          .add_reports = std::bind_front(&BrokerNode::AddReports, this),
           .on_registered = [this](BrokerEpoch) { OnRegistered(); },
           .on_reply = [this](const v1::BrokerHeartbeatReply& reply) { OnHeartbeatReply(reply); },
           .on_refused = std::bind_front(&BrokerNode::OnRefused, this),
@@ -283,7 +279,17 @@ void BrokerNode::Start(const std::string& endpoint,
       *active_controller_, environment_.transport, executor_,
       environment_.random.Fork("controller session"));
   shards_.Start();
+  response_timer_.Start();
   ReportProblems();
+}
+
+void BrokerNode::AddReports(v1::BrokerHeartbeat& heartbeat) {
+  shards_.AddReports(heartbeat);
+  contact_service_.AddReports(heartbeat);
+  if (const auto response = response_timer_.TakeIfDue()) {
+    heartbeat.mutable_delays()->set_response_ms(static_cast<uint32_t>(response->milliseconds()));
+    shards_.TakeDelays(*heartbeat.mutable_delays());
+  }
 }
 
 void BrokerNode::ReportProblems() {
@@ -466,6 +472,7 @@ void BrokerNode::OnHeartbeatReply(const v1::BrokerHeartbeatReply& reply) {
   session_timeout_ =
       Duration::Milliseconds(std::max(reply.session_timeout_ms(), kMinSessionTimeoutMs));
   confirmations_.Add(session_->answered_heartbeat_sent_at(), LogIndex(reply.commit_index()));
+  response_timer_.AddWaitSince(session_->answered_heartbeat_sent_at());
   contact_service_.OnReply(reply, session_->answered_heartbeat_sent_at());
   RenewLease();
   // A silent broker may share its machine with the controller from which this broker gets its

@@ -20,6 +20,7 @@
 #include "broker/server/link/link_login_files.h"
 #include "broker/server/liveness/liveness_service.h"
 #include "broker/server/liveness/metadata_freshness_tracker.h"
+#include "broker/server/liveness/response_timer.h"
 #include "broker/server/metadata_subscriber.h"
 #include "broker/server/request_forwarder.h"
 #include "broker/server/services/producer_id_allocator.h"
@@ -155,6 +156,7 @@ class BrokerNode {
   LivenessService::Events ContactEvents();
   v1::RegisterBrokerRequest Registration(const std::string& endpoint,
                                          const std::vector<v1::BrokerListener>& listeners);
+  void AddReports(v1::BrokerHeartbeat& heartbeat);
   void OnRegistered();
   void OnRefused(const absl::Status& why);
   void OnVoters();
@@ -197,6 +199,7 @@ class BrokerNode {
   ProducerIdAllocator producer_ids_;
   UnreachableBrokers unreachable_;
   LivenessService contact_service_;
+  ResponseTimer response_timer_{executor_};
   AdvertisedAddresses addresses_;
   TopicAutoCreator auto_creator_;
   BrokerAdminService admin_{config_, cluster_id_, metadata_.image(),

@@ -61,7 +61,7 @@ void ClusterModel::AddNode(const Broker& broker, size_t rack, const BalanceState
     const LoadTracker::Disk* reported = loads.FindDisk(directory.id);
     if (reported == nullptr) continue;
     disk.accepts = node.takes_part && !disk.must_leave && reported->is_writable &&
-                   !directory.offline && !directory.cannot_write;
+                   !directory.offline && !directory.cannot_write && !directory.is_demoted;
     disk.capacity = static_cast<double>(reported->capacity);
     disk.reserved = static_cast<double>(reported->reserved);
     if (reported->file_system != 0)

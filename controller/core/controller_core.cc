@@ -33,13 +33,16 @@ ControllerCore::ControllerCore(Options options, const Random& random)
       sessions_(options.broker_session_timeout, options.broker_session_grace),
       balance_(options.leader_balance_interval),
       lag_(options.broker_session_timeout),
-      reports_(options.power_loss_election_wait) {}
+      reports_(options.power_loss_election_wait) {
+  reports_.slowness().SetConfig(options.demotion);
+}
 
 void ControllerCore::SetTimes(const Options& options, MonotonicTime now) {
   session_timeout_ = options.broker_session_timeout;
   sessions_.SetTimes(session_timeout_, options.broker_session_grace);
   lag_.SetLimit(session_timeout_);
   UpdateSilenceLimit();
+  reports_.slowness().SetConfig(options.demotion);
   reports_.SetPowerLossWait(options.power_loss_election_wait);
   if (balance_.SetInterval(options.leader_balance_interval) && active_)
     balance_.Begin(speculative_, now);
@@ -96,6 +99,7 @@ Batches ControllerCore::Activate(Term term, Now now) {
     }
   }
   balance_.Begin(speculative_, now.time);
+  reports_.slowness().Begin(speculative_, now.time);
   is_offsets_growth_due_ = true;
   LeadershipPlan plan(speculative_, reports_);
   plan.ElectAllLeaderless();
@@ -137,6 +141,7 @@ void ControllerCore::Appended(MetadataPosition position, const v1::MetadataBatch
     } else if (broker->epoch.value() == static_cast<int64_t>(position.index.value())) {
       // Begin() replaces the session of the broker's old incarnation.
       sessions_.Begin(id, broker->epoch, now);
+      reports_.slowness().OnRegistered(id);
       fenced_reasons_.erase(id);
       lag_.Forget(id);
       reports_.Forget(id);
@@ -237,9 +242,8 @@ absl::StatusOr<Change<v1::BrokerHeartbeatReply>> ControllerCore::Heartbeat(
     fenced_reasons_[id] = why_fenced;
     change.batches = Fence({{id, broker.epoch, now.time, why_fenced}}, now);
   } else {
-    const bool was_impaired =
-        std::ranges::any_of(broker.directories, &BrokerDirectory::cannot_write);
-    if (reports || was_impaired) change.batches = ActOnReports(broker, now);
+    if (WatchDirectories(broker, heartbeat, now.time) || reports)
+      change.batches = ActOnReports(broker, now);
     if (change.batches.empty()) change.batches = GrowOffsetsTopicIfDue(now);
     if (change.batches.empty()) change.batches = PurgeDueTopics(speculative_, reports_, now);
   }
@@ -308,19 +312,36 @@ Batches ControllerCore::Unfence(const Broker& broker, Now now) const {
   PlanForReports(broker, plan);
   plan.Unfence(broker.id);
   plan.AddRecords(builder);
-  AddDirectoryRecords(broker, reports_, builder);
+  AddDirectoryRecords(speculative_, broker, reports_, builder);
   return builder.Take();
 }
 
 void ControllerCore::PlanForReports(const Broker& broker, LeadershipPlan& plan) const {
-  for (const BrokerDirectory& directory : ChangedDirectories(broker, reports_)) {
+  for (const BrokerDirectory& directory : ChangedDirectories(speculative_, broker, reports_)) {
     if (directory.offline) plan.TakeOffline(broker.id, directory);
   }
   plan.RemoveDamagedReplicas(broker.id);
   plan.MoveLeadersIfImpaired(broker.id);
+  plan.RemoveDemotedFollowers(broker.id);
   for (const auto& [id, end] : reports_.EndsOn(broker.id)) {
     if (speculative_.FindPartition(id) != nullptr) plan.ElectIfLeaderless(id);
   }
+}
+
+bool ControllerCore::WatchDirectories(const Broker& broker, const v1::BrokerHeartbeat& heartbeat,
+                                      MonotonicTime now) {
+  if (heartbeat.has_delays() && !broker.fenced)
+    reports_.slowness().Observe(speculative_, broker, heartbeat.delays(), now);
+  const std::vector<BrokerDirectory> changed = ChangedDirectories(speculative_, broker, reports_);
+  for (const BrokerDirectory& directory : changed) {
+    if (directory.is_demoted == broker.FindDirectory(directory.id)->is_demoted) continue;
+    const std::string evidence = reports_.slowness().VerdictOn(directory.id).evidence;
+    LOG(WARNING) << "The directory " << directory.path << " of broker " << broker.id
+                 << (directory.is_demoted ? " is demoted" : " is no longer demoted")
+                 << (evidence.empty() ? "" : ": ") << evidence;
+  }
+  if (broker.HasDemotedDirectory()) balance_.RequestHandovers(now);
+  return broker.HasDemotedDirectory() || !changed.empty();
 }
 
 Batches ControllerCore::ActOnReports(const Broker& broker, Now now) const {
@@ -328,7 +349,7 @@ Batches ControllerCore::ActOnReports(const Broker& broker, Now now) const {
   BatchBuilder builder(now.wall);
   PlanForReports(broker, plan);
   plan.AddRecords(builder);
-  AddDirectoryRecords(broker, reports_, builder);
+  AddDirectoryRecords(speculative_, broker, reports_, builder);
   return builder.Take();
 }
 
@@ -349,7 +370,7 @@ Batches ControllerCore::BeginStop(const Broker& broker, Now now) const {
   PlanForReports(broker, plan);
   plan.MoveLeadersAwayFrom(broker.id);
   plan.AddRecords(builder);
-  AddDirectoryRecords(broker, reports_, builder);
+  AddDirectoryRecords(speculative_, broker, reports_, builder);
   return builder.Take();
 }
 

@@ -10,6 +10,7 @@
 #include "common/base/random/random.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
+#include "common/data/config/demotion_config.h"
 #include "common/data/feature/release.h"
 #include "common/data/metadata/image.h"
 #include "conclave/v1/admin.pb.h"
@@ -54,6 +55,7 @@ class ControllerCore {
     // The interval of automatic preferred leader elections; zero disables them.
     Duration leader_balance_interval = Duration::Seconds(300);
     Duration power_loss_election_wait = Duration::Seconds(30);
+    DemotionConfig demotion = {};
     // The highest feature level of this controller. A new cluster starts with it.
     FeatureLevel initial_level = kFirstLevel;
   };
@@ -109,6 +111,7 @@ class ControllerCore {
   // - move leaderships away from a broker that wants to stop
   // - remove damaged replicas from their ISRs
   // - move leaderships away from a broker that cannot write, and remove it from ISRs
+  // - demote a slow broker, or end its demotion
   // - elect the replica with the greatest log end among those that stopped uncleanly
   // - add replicas to __consumer_offsets after a broker has become active
   //
@@ -180,6 +183,10 @@ class ControllerCore {
   Batches Fence(const std::vector<Sessions::Ended>& ended, Now now) const;
   // Unfences the broker and acts on the reports about its replicas.
   Batches Unfence(const Broker& broker, Now now) const;
+  // Takes the delays from a heartbeat. Returns true if a directory of the broker is impaired, or
+  // its state must change.
+  bool WatchDirectories(const Broker& broker, const v1::BrokerHeartbeat& heartbeat,
+                        MonotonicTime now);
   Batches ActOnReports(const Broker& broker, Now now) const;
   // Adds to `plan` the partition changes that the broker's reports about its disks and replicas
   // require.

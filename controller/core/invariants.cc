@@ -63,7 +63,8 @@ absl::Status CheckElr(const MetadataImage& image, const PartitionId& id,
                       const Partition& partition) {
   const size_t minimum = EffectiveMinInsyncReplicas(
       image.FindTopicIncludingDeleted(id.topic)->configs, partition.ReplicasForMinIsr());
-  if (partition.leader == kNoBroker || partition.elr.empty() || partition.isr.size() < minimum) {
+  if (partition.leader == kNoBroker || partition.elr.empty() || partition.isr.size() < minimum ||
+      partition.HasSyncQuorum()) {
     return absl::OkStatus();
   }
   return Violation(id, "the ISR has reached its minimum size, but the ELR is not empty");
@@ -77,7 +78,8 @@ absl::Status CheckReassignment(const MetadataImage& image, const PartitionId& id
       image.FindBroker(future->broker)->FindDirectory(future->directory) == nullptr) {
     return Violation(id, "the future replica is in a directory that its broker does not have");
   }
-  if (!partition.IsReassigned() || partition.leader == kNoBroker) return absl::OkStatus();
+  if (!partition.IsReassigned() || partition.leader == kNoBroker || partition.HasSyncQuorum())
+    return absl::OkStatus();
   bool could_lead = false;
   for (const PartitionReplica& replica : partition.replicas) {
     if (!partition.Stays(replica.broker)) continue;
@@ -147,7 +149,7 @@ absl::Status CheckEveryPartitionHasLeader(const MetadataImage& image) {
     const auto unclean = configs.find("unclean.leader.election.enable");
     // An active replica that has lost power leads as soon as it has been compared with the others.
     const bool awaits_comparison =
-        partition.flush_policy == v1::FLUSH_POLICY_FSYNC &&
+        partition.flush_policy != v1::FLUSH_POLICY_REPLICATED &&
         std::ranges::any_of(partition.stopped_uncleanly,
                             [&](BrokerId broker) { return IsUnfenced(image, broker, partition); });
     const bool any = unclean != configs.end() && unclean->second == "true" && !awaits_comparison &&

@@ -1,5 +1,6 @@
 #include "controller/server/controller_metrics.h"
 
+#include <algorithm>
 #include <map>
 #include <string>
 
@@ -20,6 +21,9 @@ constexpr Metric kBrokers{"conclave_brokers", MetricType::kGauge,
 constexpr Metric kSilentFencings{"conclave_silent_brokers_fenced_total", MetricType::kCounter,
                                  "How often this controller has fenced a broker before its session "
                                  "timeout, because no node heard from it."};
+constexpr Metric kDemoted{
+    "conclave_brokers_demoted", MetricType::kGauge,
+    "The number of brokers that are demoted, as a whole or with one directory."};
 constexpr Metric kFeatureLevel{"conclave_feature_level", MetricType::kGauge,
                                "The feature level of the cluster."};
 constexpr Metric kMissingBrokers{
@@ -77,11 +81,12 @@ constexpr Metric kBalanceBlocked{"conclave_balance_blocked_partitions", MetricTy
                                  "The number of partitions that should move but cannot, by goal."};
 
 constexpr const Metric* kAll[] = {
-    &kActive,         &kBrokers,        &kSilentFencings, &kTopics,           &kPartitions,
-    &kDeletedTopics,  &kOffline,        &kUnderMinimum,   &kAtMinimum,        &kUnderReplicated,
-    &kElections,      &kLogEntries,     &kSnapshotIndex,  &kSnapshotFailures, &kFull,
-    &kFeatureLevel,   &kMoving,         &kRackRule,       &kBalancePaused,    &kBalanceRemaining,
-    &kBalanceWaiting, &kBalanceBlocked, &kMissingBrokers};
+    &kActive,           &kBrokers,        &kDemoted,          &kSilentFencings,
+    &kTopics,           &kPartitions,     &kDeletedTopics,    &kOffline,
+    &kUnderMinimum,     &kAtMinimum,      &kUnderReplicated,  &kElections,
+    &kLogEntries,       &kSnapshotIndex,  &kSnapshotFailures, &kFull,
+    &kFeatureLevel,     &kMoving,         &kRackRule,         &kBalancePaused,
+    &kBalanceRemaining, &kBalanceWaiting, &kBalanceBlocked,   &kMissingBrokers};
 
 void AddBrokers(const MetadataImage& image, MetricSamples& samples) {
   std::map<std::string, double> states{{"active", 0}, {"fenced", 0}, {"stopping", 0}};
@@ -89,6 +94,10 @@ void AddBrokers(const MetadataImage& image, MetricSamples& samples) {
     ++states[broker.fenced ? "fenced" : broker.stopping ? "stopping" : "active"];
   }
   for (const auto& [state, count] : states) samples.Add(kBrokers, count, {{"state", state}});
+  samples.Add(kDemoted,
+              static_cast<double>(std::ranges::count_if(image.brokers(), [](const auto& each) {
+                return each.second.HasDemotedDirectory();
+              })));
   samples.Add(kMissingBrokers, MissingBrokersForDefault(image));
 }
 

@@ -49,6 +49,7 @@ ControllerCore::Options CoreOptionsOf(const ControllerConfig& config, FeatureLev
           .broker_session_grace = config.broker_session_grace,
           .leader_balance_interval = config.leader_balance_interval,
           .power_loss_election_wait = config.power_loss_election_wait,
+          .demotion = config.demotion,
           .initial_level = initial_level};
 }
 

@@ -4,6 +4,7 @@
 #include <map>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/strings/numbers.h"
@@ -14,9 +15,11 @@
 #include "common/data/config/cluster_settings.h"
 #include "common/data/config/deleted_topic_policy.h"
 #include "common/data/config/retention_changes.h"
+#include "common/data/config/topic_config.h"
 #include "common/data/config/topic_defaults.h"
 #include "common/data/config/units.h"
 #include "common/data/metadata/offsets_topic.h"
+#include "common/data/metadata/topic.h"
 #include "common/data/metadata/topic_name.h"
 #include "controller/core/base/batch_builder.h"
 #include "controller/core/base/config_changes.h"
@@ -132,6 +135,19 @@ absl::Status CheckDeletions(const ConfigMap& before, const v1::AlterConfigsReque
   return DeletionNotAllowed(absl::StrCat("records of ", count, count == 1 ? " topic" : " topics"));
 }
 
+// Up to version 0.4.0, brokers created the topic with a flush policy of its own, which would hide
+// the cluster's.
+void LetTransactionsUseQuorum(const MetadataImage& image,
+                              std::vector<v1::MetadataRecord>& records) {
+  const Topic* topic = image.FindTopic(kTransactionStateTopic);
+  if (topic == nullptr) return;
+  ConfigMap own = topic->own_configs;
+  own.erase(kFlushPolicy);
+  for (auto& record :
+       ConfigRecords(v1::CONFIG_RESOURCE_TOPIC, topic->id.ToString(), topic->own_configs, own))
+    records.push_back(std::move(record));
+}
+
 }  // namespace
 
 absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterBrokerConfigs(
@@ -155,6 +171,8 @@ absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterBrokerConfigs(
                   change.response);
   RETURN_IF_ERROR(CheckDeletions(before, request, change.response));
   auto records = ConfigRecords(v1::CONFIG_RESOURCE_BROKER, name, before, after);
+  if (UsesSyncQuorum(TopicDefaultsOf(after)) && !UsesSyncQuorum(TopicDefaultsOf(before)))
+    LetTransactionsUseQuorum(image, records);
   if (request.validate_only() || records.empty()) return change;
 
   // The records for partitions may fill many batches, and the later ones may be lost. A new minimum

@@ -21,12 +21,8 @@ import warm_up  # noqa: E402
 from comparison import loads, usage  # noqa: E402
 from context import Context, in_turns  # noqa: E402
 from parts import GROUPS, PARTS  # noqa: E402
-from parts.native import failures, targets  # noqa: E402
+from parts.native import failures  # noqa: E402
 from processes import ProgramFailed  # noqa: E402
-
-
-def line(target, figures):
-    return target.judge(figures)
 
 
 def write_programs(directory):
@@ -34,50 +30,6 @@ def write_programs(directory):
     for path in versions.PROGRAMS:
         os.close(os.open(os.path.join(directory, os.path.basename(path)), os.O_CREAT, 0o755))
     return directory
-
-
-class TargetsTest(unittest.TestCase):
-
-    def test_ratios_are_taken_within_a_round(self):
-        target = targets.Target("g", "t", targets.ratio("a", "b"), ">=", 0.5)
-        # Round 1 was slow for both. Round 3 has no value for b and does not count.
-        judged = line(target, {"a": [[0, 60], [1, 6], [2, 50], [3, 9]],
-                               "b": [[0, 100], [1, 10], [2, 100]]})
-        self.assertEqual(judged["values"], [0.6, 0.6, 0.5])
-        self.assertEqual((judged["median"], judged["least"], judged["most"]), (0.6, 0.5, 0.6))
-        self.assertIs(judged["met"], True)
-
-    def test_the_best_variant_of_a_peer_counts(self):
-        self.assertEqual(targets.ratio("a", ["one", "six"])(
-            {"a": [[0, 100]], "one": [[0, 10]], "six": [[0, 20]]}), [5])
-        self.assertEqual(targets.ratio("a", ["one", "six"], best=min)(
-            {"a": [[0, 100]], "one": [[0, 10]], "six": [[0, 20]]}), [10])
-
-    def test_minimum_and_maximum_targets(self):
-        for sense, met in ((">=", False), ("<=", True)):
-            judged = line(targets.Target("g", "t", targets.value("a"), sense, 3), {"a": [[0, 2]]})
-            self.assertIs(judged["met"], met)
-
-    def test_what_was_not_measured_is_neither_met_nor_missed(self):
-        for judged in targets.judge({}):
-            self.assertIsNone(judged["met"], judged["target"])
-
-    def test_worst_returns_the_greatest_value_of_all_rounds(self):
-        self.assertEqual(targets.worst("gap")({"gap": [[0, 200], [0, 900], [1, 300]]}), [900])
-
-    def test_a_synced_acknowledgement_is_compared_with_echo_and_fdatasync(self):
-        target = next(t for t in targets.TARGETS if "fdatasync" in t.text)
-        judged = line(target, {"conclave.ack_fsync_one_p50_us": [[0, 1300]],
-                               "ceiling.echo_p50_us": [[0, 200]],
-                               "ceiling.fdatasync_p50_us": [[0, 400]]})
-        self.assertEqual(judged["median"], 1.0)
-        self.assertIs(judged["met"], True)
-
-    def test_small_records_are_judged_in_proportion_to_the_machine(self):
-        target = next(t for t in targets.TARGETS if "100-byte" in t.text)
-        judged = line(target, {"conclave.produce_100b_per_second": [[0, 1.25e6]],
-                               "ceiling.append_256k_mb": [[0, 400]]})
-        self.assertAlmostEqual(judged["median"], 1.0)
 
 
 class WarmUpTest(unittest.TestCase):
@@ -165,13 +117,13 @@ class ReportTest(unittest.TestCase):
 
     def test_the_aims_show_both_versions_and_the_limit(self):
         self.add_keyed()
-        self.assertIn("| `keyed` | MB/s | 0.8 (0.7 to 0.9) | 1.5 (1.4 to 1.6) | ≥ 1.3 | yes | "
+        self.assertIn("| `keyed` | MB/s, times Kafka | 0.8 (0.7 to 0.9) | 1.5 (1.4 to 1.6) | ≥ 1 | yes | "
                       "Conclave: CPU; before: CPU; Kafka: disk |", report.for_terminal(self.run))
 
     def test_an_aim_for_a_cost_is_a_maximum(self):
-        self.add("plain", "reread", "Conclave", 1, cpu_s_per_gb=1.3)
-        self.add("plain", "reread", "Kafka", 1, cpu_s_per_gb=1)
-        self.assertIn("| 1.3 | ≤ 1 | **no** | CPU |", report.for_terminal(self.run))
+        self.add("plain", "services", "Conclave", 1, ack_p50_ms=1.3, ack_p99_ms=9)
+        self.add("plain", "services", "Kafka", 1, ack_p50_ms=1, ack_p99_ms=9)
+        self.assertIn("| 1.3 | ≤ 0.25 | **no** | CPU |", report.for_terminal(self.run))
 
     def test_a_run_without_kafka_compares_the_versions_and_has_no_page(self):
         self.add("plain", "keyed", "Conclave", 100)
@@ -194,11 +146,11 @@ class ReportTest(unittest.TestCase):
         bars = [it.get("width") for it in ElementTree.fromstring(drawing) if it.get("height") == "15"]
         self.assertEqual(bars[:2], ["400.0", "266.7"])
 
-    def test_only_measured_targets_are_shown(self):
-        self.context.part = "footprint"
-        self.context.add("conclave.idle_cpu_percent", 5)
+    def test_only_measured_aims_are_shown(self):
+        self.context.part = "slow-disk"
+        self.context.add("conclave.ack_slow_1000_p99_syncs", 7)
         text = report.for_terminal(self.run)
-        self.assertIn("| ≤ 2 % | 5 | **no** |", text)
+        self.assertIn("| 7 | ≤ 6 | **no** |", text)
         self.assertEqual(text.count("≤"), 1)
 
     def test_a_failure_is_reported_and_the_run_continues(self):

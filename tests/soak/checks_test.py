@@ -171,7 +171,7 @@ class TimedChecksTest(unittest.TestCase):
                                                ("cut", range(7, 99), (), ["no progress"]),
                                                ("cut", range(0, 99, 10), (), ["no progress"]),
                                                ("cut", (), range(99), ["wrong health"]),
-                                               ("slow_disk", range(99), range(99), [])):
+                                               ("slow_disk", range(99), range(99), ["no progress", "wrong health"])):
             self.time = 0
             check = SingleFaultCheck(self.journal, kind, BROKER)
             while not check.add(self.time, Observation(self.time in stalled, self.time in wrong)):

@@ -61,6 +61,8 @@ def parse_options():
                         help="break only one node in each round, and check the cluster meanwhile (default: in every second round)")
     parser.add_argument("--plant-bug", action="store_true",
                         help="test the soak itself: the brokers do not sync their journals, so it must fail")
+    parser.add_argument("--flush-policy", choices=["fsync", "quorum"], default="fsync",
+                        help="the flush policy of all topics, after the upgrade (default: fsync)")
     parser.add_argument("--dir", type=lambda it: Path(it).resolve(),
                         help="a new directory for the report, the logs and the disks (default: a temporary one)")
     parser.add_argument("--keep-going", action="store_true", help="do not stop at the first failure")

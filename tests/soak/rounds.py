@@ -37,7 +37,7 @@ class Rounds:
             # As after the installation of a package, a node that is killed returns with the new version.
             cluster.programs = self._soak.programs
             self._run_overlapping(["upgrade", *(it for it in ("kill", "cut") if it in self._modules)], [])
-        self._soak.add_bucket()
+        self._soak.use_new_features()
         self._soak.is_upgraded.set()
         # Only a process that lives for long can show a leak.
         spared = [cluster.controllers[-1], cluster.brokers[2]] if self._soak.seconds >= FULL_SOAK_S else []

@@ -32,6 +32,7 @@ class Soak:
 
     def __init__(self, options, commands, journal):
         self.seed, self.seconds, self.directory = options.seed, options.minutes * 60, options.dir
+        self.flush_policy = options.flush_policy
         self.journal, self.programs = journal, options.dir / "programs"
         self.progress, self.errors, self.growth = Progress(journal), ErrorJudge(journal), Growth(journal)
         store = MinioStore(options.dir / "store", options.minio) if options.minio else DirectoryStore(options.dir / "store")
@@ -135,7 +136,10 @@ class Soak:
                 it["id"] for it in self.ask("broker", "list", cluster=cluster)["brokers"] if it["state"] == "active"},
             "the new brokers are active", interval=1)
 
-    def add_bucket(self):
+    def use_new_features(self):
+        """Switches on what the version of the cluster supports."""
+        if self.cluster.supports_demotion():
+            self.repeat("config", "set", "broker.demotion.recovery.ms=10s", f"log.flush.policy={self.flush_policy}")
         if self.cluster.supports_bucket():
             self.repeat("bucket", "set", self.cluster.store.url)
             self.repeat("config", "set", "bucket.upload.interval.ms=10s")

@@ -59,9 +59,8 @@ KafkaConnection::KafkaConnection(const Shared& shared, std::string listener,
     : shared_(shared),
       stream_(std::move(stream)),
       on_end_(std::move(on_end)),
-      state_(shared.environment, {.listener = std::move(listener),
-                                  .peer = stream_->peer(),
-                                  .is_throttled_by_protocol = true}),
+      state_(shared.environment,
+             {.listener = std::move(listener), .peer = stream_->peer(), .is_kafka = true}),
       last_request_ended_(Now()),
       produces_again_at_(Now()) {}
 

@@ -19,6 +19,7 @@
 #include "common/base/executor/mutex.h"
 #include "common/base/fs/file_system.h"
 #include "common/base/types/ids.h"
+#include "common/base/types/time.h"
 #include "common/data/metadata/partition.h"
 
 namespace conclave::log {
@@ -80,6 +81,9 @@ class LogSync {
   // disk in between.
   bool low_priority() const { return low_priority_; }
   void set_low_priority(bool low_priority) { low_priority_ = low_priority; }
+  // When the disk finished the sync. A busy shard learns of that later.
+  MonotonicTime finished_at() const { return finished_at_; }
+  void set_finished_at(MonotonicTime time) { finished_at_ = time; }
   // True if RunInJournal() may be used: the caller needs durable records, but not synced segment
   // files. False by default.
   bool may_use_journal() const { return may_use_journal_; }
@@ -109,6 +113,7 @@ class LogSync {
   FileSystem* fs_;
   std::string directory_;
   bool low_priority_ = false;
+  MonotonicTime finished_at_;
   bool sync_directory_ = false;
   std::vector<std::shared_ptr<File>> files_;
   LogPosition covers_;

@@ -3,6 +3,8 @@
 #include <cstddef>
 #include <utility>
 
+#include "common/base/types/time.h"
+
 namespace conclave::broker {
 
 void ReportSyncs(std::vector<SyncJob> jobs) {
@@ -10,6 +12,8 @@ void ReportSyncs(std::vector<SyncJob> jobs) {
     Executor* const executor = jobs.front().executor;
     std::vector<SyncJob> others =
         TakeJobs(jobs, [&](const SyncJob& job) { return job.executor != executor; });
+    const MonotonicTime now = executor->clock().Now();
+    for (SyncJob& job : jobs) job.sync.set_finished_at(now);
     const LendingScope lend(*executor);
     executor->Post([finished = std::exchange(jobs, std::move(others))]() mutable {
       for (SyncJob& job : finished) job.done(job.sync, std::move(job.result));

@@ -73,9 +73,12 @@ void Replica::Lead(const replication::PartitionState& state, int min_isr,
                    const std::map<BrokerId, LeaderReplica::BrokerInfo>& brokers) {
   CHECK(!is_truncating()) << name_;
   const MonotonicTime now = context_.clock.Now();
-  const auto flush_policy =
-      counts_unsynced() ? replication::FlushPolicy::kReplicated : replication::FlushPolicy::kFsync;
+  const auto flush_policy = config().acknowledge_unsynced ? replication::FlushPolicy::kReplicated
+                            : config().uses_sync_quorum   ? replication::FlushPolicy::kQuorum
+                                                          : replication::FlushPolicy::kFsync;
   if (leader_ != nullptr && leader_->leader_epoch() == state.leader_epoch) {
+    // The old information may say that the ISR needs a demoted replica that has just left it.
+    leader_->SetBrokers(brokers, now);
     leader_->MetadataChanged(state, min_isr, now);
     leader_->SetFlushPolicy(flush_policy);
     return;

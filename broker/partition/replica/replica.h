@@ -109,7 +109,9 @@ class Replica final : private replication::LeaderLog, private replication::Follo
   const replication::FollowerReplica* follower() const { return follower_.get(); }
   // The broker that this follower replicates from; kNoBroker if it is not a follower.
   BrokerId following() const { return following_; }
-  bool IsCatchingUp() const { return follower_ != nullptr && !metadata_.is_in_isr; }
+  bool IsCatchingUp() const {
+    return follower_ != nullptr && !metadata_.is_in_isr && !metadata_.is_demoted;
+  }
   // Returns true if this is a follower that consumers may read: it is in the ISR, and the leader
   // has confirmed on the current stream that the two logs do not diverge.
   bool IsReadableFollower() const {
@@ -156,7 +158,9 @@ class Replica final : private replication::LeaderLog, private replication::Follo
   Offset tombstones_removed_below() const override { return reader().tombstones_removed_below(); }
   std::optional<Offset> kept_start() const override { return trimmer_.kept_start(); }
   bool needs_full_copy() const override { return needs_full_copy_; }
-  bool counts_unsynced() const override { return config().acknowledge_unsynced; }
+  bool counts_unsynced() const override {
+    return config().acknowledge_unsynced || config().uses_sync_quorum;
+  }
   void BeginTruncation(Offset end) override;
   void BeginReset(Offset offset, const v1::RememberedProducers& producers,
                   std::optional<LeaderEpoch> epoch_before) override;

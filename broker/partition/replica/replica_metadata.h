@@ -29,6 +29,9 @@ struct ReplicaMetadata {
   // The leader epoch, if the controller has elected this replica.
   std::optional<LeaderEpoch> elected_in = {};
   bool is_in_isr = false;
+  // True if the replica is in a demoted directory. It then syncs like one in the ISR, so that it
+  // can soon return.
+  bool is_demoted = false;
   // True if this is a future replica, which the broker builds to move the partition to another data
   // directory; see v1::PartitionMove.
   bool is_future = false;

@@ -49,6 +49,13 @@ class TrafficByTopic {
     return topics_;
   }
 
+  uint64_t TotalBytes() const {
+    uint64_t bytes = 0;
+    for (const auto& [topic, traffic] : topics_)
+      bytes += traffic->received_bytes + traffic->sent_bytes;
+    return bytes;
+  }
+
  private:
   std::map<std::string, std::shared_ptr<TopicTraffic>> topics_;
   size_t cleanup_at_ = 0;

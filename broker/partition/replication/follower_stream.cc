@@ -8,6 +8,8 @@
 #include "common/base/buffer/buffer.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/data/metadata/demotion.h"
+#include "common/data/metadata/partition.h"
 #include "common/data/record/batch_filter.h"
 
 namespace conclave::broker {
@@ -190,6 +192,7 @@ void FollowerStream::Answer(const PartitionId& id, const v1::FollowerPosition& p
                             const LeaderReplica::Answer& answer) {
   if (std::holds_alternative<LeaderReplica::Agreed>(answer)) {
     events_.on_session(id);
+    if (timed_ && timed_->id == id) timed_.reset();
     sessions_[id] = {FetchSession(position.session()), Offset()};
     catch_up_.Forget(id);
     throttle_.Forget(id);
@@ -233,6 +236,7 @@ void FollowerStream::HandleAcknowledgement(const v1::FollowerAck& ack) {
   const SessionState* session_state = sessions_.Find(id);
   if (session_state != nullptr && session_state->session == session) {
     catch_up_.Synced(id, Offset(ack.durable_offset()));
+    FinishTiming(*replica, ack);
   }
   LeaderReplica& leader = *replica->leader();
   leader.LogStartMoved(
@@ -342,6 +346,7 @@ size_t FollowerStream::AddPartition(const PartitionId& id, size_t max_bytes,
     throttle_.Sent(id, bytes);
     catch_up_left_ -= std::min(catch_up_left_, bytes);
   }
+  if (bytes > 0) StartTiming(id, read.next_offset);
   message.payloads.back() = std::move(read.batches);
   leader->Sent(*follower_, feed->session, read.next_offset, current.high_watermark,
                current.leadership_check);
@@ -403,6 +408,23 @@ size_t FollowerStream::AllowanceOfMove(const Replica& replica) {
 bool FollowerStream::IsPaced(const LeaderReplica& leader) const {
   // A partition with too few in-sync replicas refuses records, so its copy must not be slowed down.
   return leader.HasMinimumIsr() && !leader.IsAwaited(*follower_);
+}
+
+void FollowerStream::StartTiming(const PartitionId& id, Offset end) {
+  if (timed_) return;
+  const Partition* partition = context_.image.FindPartition(id);
+  if (partition != nullptr &&
+      (partition->InIsr(*follower_) || IsDemoted(context_.image, *partition, *follower_)))
+    timed_ = {id, end, partition->DirectoryOn(*follower_), Now()};
+}
+
+void FollowerStream::FinishTiming(const Replica& replica, const v1::FollowerAck& ack) {
+  if (!timed_ || timed_->id != replica.id()) return;
+  if (Offset(replica.config().acknowledge_unsynced ? ack.log_end_offset() : ack.durable_offset()) <
+      timed_->end)
+    return;
+  context_.delays.AddAcknowledgement(timed_->directory, Now() - timed_->sent_at);
+  timed_.reset();
 }
 
 void FollowerStream::OnReadReady(const PartitionId& id) {
@@ -469,6 +491,8 @@ void FollowerStream::ArmHighWatermarkTimer() {
 
 void FollowerStream::Tick() {
   if (closing_) return;
+  // No acknowledgement comes if the partition has got another leader.
+  if (timed_ && Now() - timed_->sent_at > context_.options.peer_timeout * 2) timed_.reset();
   if (Now() - last_received_ >= context_.options.peer_timeout) {
     return Close(MakeError(v1::NETWORK_EXCEPTION, "the follower has sent nothing for too long"));
   }

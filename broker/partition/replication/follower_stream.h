@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "broker/partition/disk/delay_meter.h"
 #include "broker/partition/reads/read_scheduler.h"
 #include "broker/partition/replica/dirty_replica_queue.h"
 #include "broker/partition/replica/local_partition_registry.h"
@@ -63,6 +64,7 @@ class FollowerStream : private MessageHandler<v1::FollowerMessage> {
     const MetadataImage& image;
     ReadScheduler& reads;
     CatchUpRateController& pace;
+    DelayMeter& delays;
     Executor& executor;
   };
   struct Events {
@@ -105,6 +107,13 @@ class FollowerStream : private MessageHandler<v1::FollowerMessage> {
     replication::FetchSession session;
     Offset sent_log_start;
   };
+  // Records whose acknowledgement the stream is timing.
+  struct TimedRecords {
+    PartitionId id;
+    Offset end;
+    DirectoryId directory;
+    MonotonicTime sent_at;
+  };
 
   void OnMessage(v1::FollowerMessage message) override;
   void OnDrained() override { Flush(); }
@@ -139,6 +148,10 @@ class FollowerStream : private MessageHandler<v1::FollowerMessage> {
   size_t AllowanceOfMove(const Replica& replica);
   // Returns true if the CatchUpRateController limits the traffic of this partition to the follower.
   bool IsPaced(const replication::LeaderReplica& leader) const;
+  // Begins to time the records that were just sent, unless others are being timed, or the follower
+  // is catching up.
+  void StartTiming(const PartitionId& id, Offset end);
+  void FinishTiming(const Replica& replica, const v1::FollowerAck& ack);
   void OnReadReady(const PartitionId& id);
   void ForgetReads(const PartitionId& id);
   void AddHighWatermark(const PartitionId& id, LeaderMessage& message);
@@ -160,6 +173,7 @@ class FollowerStream : private MessageHandler<v1::FollowerMessage> {
   // The fetch session of each partition that this stream replicates. A session begins once the
   // follower's log matches the leader's log.
   PartitionHashMap<SessionState> sessions_;
+  std::optional<TimedRecords> timed_;
   ReplicationScheduler scheduler_;
   CatchUpWindow catch_up_;
   ReassignmentRateLimits limits_;

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "broker/partition/disk/delay_meter.h"
 #include "common/base/error/error.h"
 
 namespace conclave::broker {
@@ -9,12 +10,12 @@ namespace conclave::broker {
 ReplicationSender::ReplicationSender(const Options& options, LocalPartitionRegistry& partitions,
                                      DirtyReplicaQueue& pending, const MetadataImage& image,
                                      ReadScheduler& reads, CatchUpRateController& pace,
-                                     Executor& executor)
+                                     DelayMeter& delays, Executor& executor)
     : options_({.cluster_id = options.cluster_id,
                 .self = options.self,
                 .peer_timeout = kPeerTimeout,
                 .keepalive_interval = kKeepaliveInterval}),
-      context_{options_, partitions, pending, image, reads, pace, executor} {}
+      context_{options_, partitions, pending, image, reads, pace, delays, executor} {}
 
 void ReplicationSender::Accept(std::unique_ptr<Stream> stream) {
   const uint64_t number = ++last_number_;

@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 
+#include "broker/partition/disk/delay_meter.h"
 #include "broker/partition/reads/read_scheduler.h"
 #include "broker/partition/replica/dirty_replica_queue.h"
 #include "broker/partition/replica/local_partition_registry.h"
@@ -40,7 +41,7 @@ class ReplicationSender {
 
   ReplicationSender(const Options& options, LocalPartitionRegistry& partitions,
                     DirtyReplicaQueue& pending, const MetadataImage& image, ReadScheduler& reads,
-                    CatchUpRateController& pace, Executor& executor);
+                    CatchUpRateController& pace, DelayMeter& delays, Executor& executor);
 
   void Accept(std::unique_ptr<Stream> stream);
 

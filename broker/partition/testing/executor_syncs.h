@@ -56,6 +56,7 @@ class ExecutorSyncs : public SyncRunner {
 
   static void Report(SyncJob job) {
     Executor* const executor = job.executor;
+    job.sync.set_finished_at(executor->clock().Now());
     executor->Post([job = std::move(job)]() mutable { job.done(job.sync, std::move(job.result)); });
   }
 

@@ -388,6 +388,11 @@ void GroupService::AddCall(MethodTable& table, const Method<Request, Response>& 
           Responder<Response>{respond}(std::move(response));
         };
         if (screened->denies_all) return answer(Response());
+        // In Kafka, a read of offsets does not create the topic. Its clients then call
+        // FindCoordinator, which does.
+        if (std::is_same_v<Request, v1::FetchOffsetsRequest> && context.is_kafka &&
+            coordinators_.topic().partitions() == 0)
+          return answer(MakeError(v1::NOT_COORDINATOR, "the cluster has no coordinators yet"));
         if (absl::Status valid = CheckRequest(replicas_.image(), request); !valid.ok()) {
           return respond(valid);
         }

@@ -3,6 +3,7 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <utility>
 
 #include "broker/server/shards/heartbeat_report.h"
@@ -255,6 +256,23 @@ void ShardSet::AddReports(v1::BrokerHeartbeat& heartbeat) const {
   }
   ForEachMember([&](const DataDirectoryManager::Member& member) {
     AddToHeartbeat(member.report, heartbeat);
+  });
+}
+
+void ShardSet::TakeDelays(v1::DelayReport& report) {
+  ForEachMember([&](const DataDirectoryManager::Member& member) {
+    const auto figures = member.shard->replicas().delays().Take();
+    v1::DelayReport::Shard& shard = *report.add_shards();
+    shard.set_directory_id(member.shard->replicas().scope().directory.ToBytes());
+    if (figures.sync) shard.set_sync_ms(static_cast<uint32_t>(figures.sync->milliseconds()));
+    shard.set_synced_bytes(figures.synced_bytes);
+    shard.set_file_reads(figures.file_reads);
+    shard.set_client_bytes(figures.client_bytes);
+    for (const auto& [directory, time] : figures.followers) {
+      v1::DelayReport::Follower& follower = *report.add_followers();
+      follower.set_directory_id(directory.ToBytes());
+      follower.set_acknowledgement_ms(static_cast<uint32_t>(time.milliseconds()));
+    }
   });
 }
 

@@ -87,6 +87,8 @@ class ShardSet {
 
   void DescribeAtStart(v1::RegisterBrokerRequest& registration) const;
   void AddReports(v1::BrokerHeartbeat& heartbeat) const;
+  // Adds what the shards have measured since the last call.
+  void TakeDelays(v1::DelayReport& report);
   // Deletes a log from the folder stray/. `done` gets RESOURCE_NOT_FOUND if no online directory has
   // the log.
   void DeleteStrayLog(const v1::DeleteStrayLogRequest& request,

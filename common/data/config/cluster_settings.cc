@@ -9,10 +9,12 @@
 #include "common/data/config/controller_config.h"
 #include "common/data/config/definitions.h"
 #include "common/data/config/deleted_topic_policy.h"
+#include "common/data/config/demotion_config.h"
 #include "common/data/config/group_config.h"
 #include "common/data/config/kafka_only_settings.h"
 #include "common/data/config/topic_config.h"
 #include "common/data/config/topic_defaults.h"
+#include "common/data/feature/release.h"
 
 namespace conclave {
 namespace {
@@ -33,6 +35,12 @@ std::vector<SettingDefinition> ClusterDefinitions() {
     if (definition.scope == SettingScope::kControllers)
       definitions.push_back(std::move(definition));
   }
+  definitions.push_back(
+      Live(SettingScope::kOneBroker,
+           BooleanSetting(kBrokerDemoted, false,
+                          "Whether the broker hands over its leaderships, and leaves each ISR that "
+                          "can spare it. 'conclave broker demote' sets this.")));
+  definitions.back().level = kDemotionLevel;
   for (SettingDefinition& other : KafkaOnlyBrokerSettings())
     definitions.push_back(std::move(other));
   return definitions;

@@ -9,9 +9,23 @@
 #include "common/base/error/status_macros.h"
 #include "common/data/config/cluster_settings.h"
 #include "common/data/config/definitions.h"
+#include "common/data/config/demotion_config.h"
 #include "common/data/config/live_reader.h"
+#include "common/data/feature/release.h"
 
 namespace conclave {
+namespace {
+
+SettingDefinition DemotionSetting(const char* key, Duration default_value,
+                                  const char* documentation) {
+  SettingDefinition definition =
+      Live(SettingScope::kControllers,
+           MillisecondsSetting(key, default_value.milliseconds(), 0, 3600000, documentation));
+  definition.level = kDemotionLevel;
+  return definition;
+}
+
+}  // namespace
 
 const SettingsSchema& ControllerSettings() {
   using enum SettingScope;
@@ -109,6 +123,13 @@ const SettingsSchema& ControllerSettings() {
                      "balance.disk.max.percent", BalanceConfig().max_disk_percent, 10, 100,
                      "The balancer fills no disk above this, and moves replicas away from "
                      "fuller disks. Only the repair of a missing replica may go up to 95.")),
+            DemotionSetting("broker.demotion.min.delay.ms", DemotionConfig().min_delay,
+                            "The controller demotes a broker or a directory that keeps needing "
+                            "five times as long as its peers, and at least this much longer. Raise "
+                            "it if a broker is far away on purpose. 0: never."),
+            DemotionSetting("broker.demotion.recovery.ms", DemotionConfig().recovery_time,
+                            "A demotion ends when the broker has not been slow for this long. Each "
+                            "relapse within an hour doubles the time, at most five times."),
             LogLevelSetting(),
         }));
     schema->AddAdvice(AdviseClusterSetting);
@@ -152,6 +173,8 @@ void ReadLiveControllerSettings(LiveReader read, ControllerConfig& config) {
   read("balance.settle.ms", config.balance.settle_time);
   read("balance.broker.gone.ms", config.balance.gone_time);
   read("balance.disk.max.percent", config.balance.max_disk_percent);
+  read("broker.demotion.min.delay.ms", config.demotion.min_delay);
+  read("broker.demotion.recovery.ms", config.demotion.recovery_time);
   read("log.level", config.log_level);
   read.CheckComplete();
 }

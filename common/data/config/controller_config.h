@@ -9,6 +9,7 @@
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
 #include "common/data/config/balance_config.h"
+#include "common/data/config/demotion_config.h"
 #include "common/data/config/endpoint.h"
 #include "common/data/config/security_config.h"
 #include "common/data/config/setting.h"
@@ -49,6 +50,7 @@ struct ControllerConfig {
   // How often the controller moves leaderships back to the preferred replicas. Zero: never.
   Duration leader_balance_interval;
   BalanceConfig balance;
+  DemotionConfig demotion;
 
   // The controller writes a snapshot when the log has grown by this many bytes since the last
   // snapshot.

@@ -83,6 +83,8 @@ struct SettingDefinition {
   SettingScope scope = SettingScope::kTopic;
   // The lowest feature level at which the metadata may have a value for this setting.
   int32_t level = 1;
+  // The values that need a higher feature level than that.
+  std::map<std::string, int32_t> levels_of_values;
   // False for a setting of Kafka that is accepted and stored, but changes nothing here.
   bool has_effect = true;
 };

@@ -113,12 +113,14 @@ SettingDefinition DeletionProtection() {
 }
 
 SettingDefinition FlushPolicy() {
-  SettingDefinition definition =
-      Choice(kFlushPolicy, "fsync", {},
-             "When a replica acknowledges records. fsync: after it has synced them to disk. "
-             "replicated: after they are in its log; if min.insync.replicas machines lose power at "
-             "the same time, acknowledged records may be lost.");
-  definition.choices.push_back("replicated");
+  SettingDefinition definition = Choice(
+      kFlushPolicy, "fsync", {},
+      "When a record that all in-sync replicas have is committed. fsync: after all of them have "
+      "synced it to disk. quorum: after all but one, and at least two, have synced it, so that a "
+      "stall of one disk delays nobody. replicated: at once; if min.insync.replicas machines lose "
+      "power at the same time, acknowledged records may be lost.");
+  definition.choices = {"fsync", "quorum", "replicated"};
+  definition.levels_of_values["quorum"] = kQuorumFlushLevel;
   return definition;
 }
 
@@ -320,6 +322,10 @@ bool IsUnsyncedAcknowledged(const std::map<std::string, std::string>& given) {
   return EffectiveValue(*TopicSettings().Find(kFlushPolicy), given) == "replicated";
 }
 
+bool UsesSyncQuorum(const std::map<std::string, std::string>& given) {
+  return EffectiveValue(*TopicSettings().Find(kFlushPolicy), given) == "quorum";
+}
+
 bool AcceptsDeadLetters(const std::map<std::string, std::string>& given) {
   return EffectiveValue(*TopicSettings().Find(kDeadLettersEnable), given) == "true";
 }
@@ -361,6 +367,7 @@ TopicConfig ResolveTopicConfig(const std::map<std::string, std::string>& given, 
       SpanUnlessNegative(settings.Integer("message.timestamp.before.max.ms"));
   config.unclean_leader_election = IsUncleanElectionEnabled(given);
   config.acknowledge_unsynced = IsUnsyncedAcknowledged(given);
+  config.uses_sync_quorum = UsesSyncQuorum(given);
   config.flush_age = SpanOf(std::max<int64_t>(settings.Integer("flush.ms"), 1));
   return config;
 }

@@ -84,6 +84,8 @@ struct TopicConfig {
   // True with `flush.policy=replicated`: replicas acknowledge records that are in their log. False
   // with `flush.policy=fsync`: they acknowledge only records that are synced to disk.
   bool acknowledge_unsynced = false;
+  // True with `flush.policy=quorum`: a commit does not wait for the last sync.
+  bool uses_sync_quorum = false;
   // The time after which appended records are synced to disk. Used only if `acknowledge_unsynced`
   // is true.
   Duration flush_age;
@@ -106,6 +108,8 @@ bool IsUncleanElectionEnabled(const std::map<std::string, std::string>& given);
 bool IsProtectedFromDeletion(const std::map<std::string, std::string>& given);
 // Returns true if replicas acknowledge records before syncing them (`flush.policy=replicated`).
 bool IsUnsyncedAcknowledged(const std::map<std::string, std::string>& given);
+// Returns true for `flush.policy=quorum`.
+bool UsesSyncQuorum(const std::map<std::string, std::string>& given);
 bool AcceptsDeadLetters(const std::map<std::string, std::string>& given);
 bool IsCompacted(const std::map<std::string, std::string>& given);
 // Returns true with `remote.storage.enable=true`, unless `remote.log.copy.disable` is true, too.

@@ -48,6 +48,10 @@ inline constexpr FeatureLevel kCutLevel = 6;
 inline constexpr FeatureLevel kScrubLevel = 6;
 // Share groups store which member holds a record, and how the record has failed.
 inline constexpr FeatureLevel kShareLockLevel = 6;
+// This level adds flush.policy=quorum.
+inline constexpr FeatureLevel kQuorumFlushLevel = 6;
+// This level adds the demotion of slow brokers.
+inline constexpr FeatureLevel kDemotionLevel = 6;
 // Only programs that are built for tests support this level. It includes all production levels.
 inline constexpr FeatureLevel kTestLevel = 1000;
 

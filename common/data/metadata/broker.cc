@@ -22,7 +22,8 @@ absl::Status ReadDirectories(const v1::RegisterBrokerRecord& record, Broker& bro
     broker.directories.push_back({id_of(bytes)});
   for (const v1::BrokerDirectory& each : record.directories()) {
     broker.directories.push_back({id_of(each.id()), each.path(), each.shards(), each.offline(),
-                                  each.cannot_write(), BrokerEpoch(each.last_epoch())});
+                                  each.cannot_write(), BrokerEpoch(each.last_epoch()),
+                                  each.is_demoted()});
   }
   for (const BrokerDirectory& directory : broker.directories) {
     if (directory.id.IsNone()) return InvalidRegistration(record, "a directory id is invalid");
@@ -49,6 +50,10 @@ bool Broker::IsOnline(DirectoryId directory) const {
   return found != nullptr && !found->offline;
 }
 
+bool Broker::HasDemotedDirectory() const {
+  return std::ranges::any_of(directories, &BrokerDirectory::is_demoted);
+}
+
 const std::string& Broker::EndpointOf(std::string_view listener) const {
   static const auto* const kNone = new std::string;
   if (listener.empty() || listener == kDefaultListener) return endpoint;
@@ -68,6 +73,7 @@ v1::RegisterBrokerRecord ToRegistration(const Broker& broker) {
     added.set_shards(directory.shards);
     added.set_offline(directory.offline);
     added.set_cannot_write(directory.cannot_write);
+    added.set_is_demoted(directory.is_demoted);
     added.set_last_epoch(directory.last_epoch.value());
   }
   record.set_rack(broker.rack);

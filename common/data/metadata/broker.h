@@ -21,6 +21,7 @@ struct BrokerDirectory {
   bool offline = false;
   bool cannot_write = false;
   BrokerEpoch last_epoch = {};
+  bool is_demoted = false;
 
   friend bool operator==(const BrokerDirectory&, const BrokerDirectory&) = default;
 };
@@ -66,6 +67,7 @@ struct Broker {
   // Returns nullptr if the broker has no such directory.
   const BrokerDirectory* FindDirectory(DirectoryId directory) const;
   bool IsOnline(DirectoryId directory) const;
+  bool HasDemotedDirectory() const;
 
   friend bool operator==(const Broker&, const Broker&) = default;
 };

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "common/data/config/topic_defaults.h"
+#include "common/data/metadata/offsets_topic.h"
 #include "common/data/metadata/topic_name.h"
 
 namespace conclave {
@@ -44,7 +45,8 @@ const ConfigMap& MetadataImage::ConfigsOfGroup(const std::string& group) const {
 }
 
 ConfigMap MetadataImage::DefaultsOfTopic(std::string_view topic) const {
-  return IsInternalTopicName(topic) ? ConfigMap() : TopicDefaultsOf(ClusterConfigs());
+  const ConfigMap defaults = TopicDefaultsOf(ClusterConfigs());
+  return IsInternalTopicName(topic) ? DefaultsOfInternalTopics(defaults) : defaults;
 }
 
 const Broker* MetadataImage::FindBroker(BrokerId id) const {

@@ -20,18 +20,11 @@ std::optional<std::string> ValueOrDefault(const Configs& configs, const std::str
 
 const Configs& RequiredTopicConfigs(std::string_view topic) {
   static const auto* const kNone = new Configs;
-  static const auto* const kOffsets = new Configs{{"cleanup.policy", "compact"},
-                                                  {"retention.ms", "-1"},
-                                                  {"retention.bytes", "-1"},
-                                                  {kUncleanLeaderElectionEnable, "false"}};
-  // A decision that a power loss undoes could commit a transaction on only some of its partitions.
-  static const auto* const kTransactions = [] {
-    auto* configs = new Configs(*kOffsets);
-    configs->emplace(kFlushPolicy, "fsync");
-    return configs;
-  }();
-  if (topic == kTransactionStateTopic) return *kTransactions;
-  return topic == kConsumerOffsetsTopic ? *kOffsets : *kNone;
+  static const auto* const kRequired = new Configs{{"cleanup.policy", "compact"},
+                                                   {"retention.ms", "-1"},
+                                                   {"retention.bytes", "-1"},
+                                                   {kUncleanLeaderElectionEnable, "false"}};
+  return topic == kConsumerOffsetsTopic || topic == kTransactionStateTopic ? *kRequired : *kNone;
 }
 
 Configs WithRequiredTopicConfigs(std::string_view topic, const Configs& configs) {
@@ -42,6 +35,11 @@ Configs WithRequiredTopicConfigs(std::string_view topic, const Configs& configs)
 
 absl::Status CheckRequiredTopicConfigs(std::string_view topic, const Configs& before,
                                        const Configs& after) {
+  if (topic == kTransactionStateTopic && IsUnsyncedAcknowledged(after)) {
+    return MakeError(v1::INVALID_CONFIG, "topic ", std::string(topic),
+                     " must keep flush.policy=fsync or quorum. Otherwise a power loss could commit "
+                     "a transaction on only some of its partitions. Nothing was changed");
+  }
   for (const auto& [key, value] : RequiredTopicConfigs(topic)) {
     const auto new_value = ValueOrDefault(after, key);
     if (new_value == value || new_value == ValueOrDefault(before, key)) continue;
@@ -53,6 +51,10 @@ absl::Status CheckRequiredTopicConfigs(std::string_view topic, const Configs& be
                      " the cluster could lose them or fill its disks. Nothing was changed");
   }
   return absl::OkStatus();
+}
+
+Configs DefaultsOfInternalTopics(const Configs& defaults) {
+  return UsesSyncQuorum(defaults) ? Configs{*defaults.find(kFlushPolicy)} : Configs();
 }
 
 }  // namespace conclave

@@ -32,6 +32,11 @@ absl::Status CheckRequiredTopicConfigs(std::string_view topic,
                                        const std::map<std::string, std::string>& before,
                                        const std::map<std::string, std::string>& after);
 
+// Returns those of the cluster's defaults for topics that also apply to internal topics: only
+// flush.policy=quorum does.
+std::map<std::string, std::string> DefaultsOfInternalTopics(
+    const std::map<std::string, std::string>& defaults);
+
 }  // namespace conclave
 
 #endif  // CONCLAVE_COMMON_DATA_METADATA_OFFSETS_TOPIC_H_

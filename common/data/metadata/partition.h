@@ -96,6 +96,9 @@ struct Partition {
   bool is_placed_by_hand = false;
   std::optional<LeaderEpoch> undelete_epoch = {};
 
+  // Returns true if one electable replica may not have synced committed records. None may then stop
+  // being electable just because the ISR is large enough.
+  bool HasSyncQuorum() const { return flush_policy == v1::FLUSH_POLICY_QUORUM; }
   // Returns true if replicas move to other brokers.
   bool IsReassigned() const { return !adding.empty() || !removing.empty(); }
   // Returns true if replicas move to other brokers or to another directory.

@@ -12,6 +12,7 @@
 #include "common/data/config/topic_defaults.h"
 #include "common/data/metadata/acl.h"
 #include "common/data/metadata/history_mark.h"
+#include "common/data/metadata/offsets_topic.h"
 #include "common/data/metadata/partition.h"
 #include "common/data/metadata/partition_tier.h"
 #include "common/data/metadata/topic_name.h"
@@ -394,6 +395,7 @@ absl::Status MetadataReplay::Replay(const v1::BrokerChangeRecord& record) {
   for (BrokerDirectory& directory : changed.directories) {
     if (directory.id.ToBytes() != record.directory_id()) continue;
     if (record.has_cannot_write()) directory.cannot_write = record.cannot_write();
+    if (record.has_is_demoted()) directory.is_demoted = record.is_demoted();
     if (record.has_offline()) directory.offline = record.offline();
   }
   PutBroker(std::move(changed));
@@ -453,7 +455,7 @@ absl::Status MetadataReplay::ReplayTopicChange(const v1::TopicRecord& record) {
     return InvalidRecord(absl::StrCat("topic ", id->ToString(),
                                       topic->deletion ? " is deleted already" : " is not deleted"));
   }
-  // Internal topics get no defaults, so a change to or from an internal name would change the
+  // Internal topics get fewer defaults, so a change to or from an internal name would change the
   // settings in effect.
   if (IsInternalTopicName(topic->name) || IsInternalTopicName(record.name()))
     return InvalidRecord("an internal topic can only be purged, and never be undeleted");
@@ -572,9 +574,11 @@ absl::Status MetadataReplay::ReplayBrokerConfig(const v1::ConfigRecord& record) 
 
 void MetadataReplay::ApplyTopicDefault(const std::string& key,
                                        const std::optional<std::string>& value) {
+  const bool is_for_all = value && !DefaultsOfInternalTopics({{key, *value}}).empty();
   for (auto& [id, topic] : image_.contents_.topics.Edit()) {
-    if (IsInternalTopicName(topic->name) || topic->own_configs.contains(key)) continue;
-    SetConfig(topic.Edit().configs, key, value);
+    const bool applies = is_for_all || !IsInternalTopicName(topic->name);
+    if (topic->own_configs.contains(key) || (!applies && !topic->configs.contains(key))) continue;
+    SetConfig(topic.Edit().configs, key, applies ? value : std::nullopt);
     delta_.topic_configs.insert(id);
   }
 }

@@ -20,7 +20,7 @@ void CheckAndRun(const v1::AccessRule& rule, Executor& executor, const AnyHandle
     return respond(std::move(allowed));
   }
   if (rule.quota() != v1::QUOTA_KIND_NONE && guard->Quota()) {
-    const Duration wait = context.is_throttled_by_protocol ? Duration() : guard->ThrottleTime();
+    const Duration wait = context.is_kafka ? Duration() : guard->ThrottleTime();
     const Duration pause = std::min(wait, Duration::Seconds(1));
     // After its deadline, a producer sends the records again. So they must not be stored that late.
     const Duration needed =
@@ -57,8 +57,7 @@ void CheckAndRun(const v1::AccessRule& rule, Executor& executor, const AnyHandle
 void RunGuarded(const v1::AccessRule& rule, Executor& executor, const AnyHandler& handle,
                 AnyMessage request, RequestContext context, AnyResponder respond) {
   context.guard->CountRequest(request.proto(), request.payloads());
-  const Duration pause =
-      context.is_throttled_by_protocol ? Duration() : context.guard->ChargeRequest();
+  const Duration pause = context.is_kafka ? Duration() : context.guard->ChargeRequest();
   if (pause <= Duration()) {
     return CheckAndRun(rule, executor, handle, std::move(request), std::move(context),
                        std::move(respond));

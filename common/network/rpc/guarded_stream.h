@@ -111,7 +111,7 @@ class GuardedStream : public TypedServerStream<In, Out>, private MessageHandler<
   // Counts a message against the client's quota for requests. The quota pauses only produce and
   // fetch streams, because a member of a consumer group must always be able to send heartbeats.
   void ChargeRequest() {
-    if (quota_ == v1::QUOTA_KIND_NONE || context_.is_throttled_by_protocol) return;
+    if (quota_ == v1::QUOTA_KIND_NONE || context_.is_kafka) return;
     const Duration pause = guard_.ChargeRequest();
     if (pause <= Duration()) return;
     paused_until_ = executor_.clock().Now() + pause;
@@ -121,7 +121,7 @@ class GuardedStream : public TypedServerStream<In, Out>, private MessageHandler<
   // Pauses the stream if its client is over the quota. A pause is short, because the quota may be
   // raised meanwhile.
   void Throttle() {
-    if (throttle_timer_ || context_.is_throttled_by_protocol) return;
+    if (throttle_timer_ || context_.is_kafka) return;
     Duration wait = guard_.ThrottleTime();
     if (paused_until_) wait = std::max(wait, *paused_until_ - executor_.clock().Now());
     if (wait <= Duration()) return;

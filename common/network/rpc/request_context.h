@@ -39,10 +39,10 @@ struct RequestContext {
   // The request's reservation in its listener's memory budget for waiting requests; may be nullptr.
   // It is released with the last copy, so a handler should not keep the context while it waits.
   std::shared_ptr<void> memory_share = nullptr;
-  // True if the protocol layer throttles the client itself, as for Kafka clients. The bytes are
-  // still counted, but the operation is not delayed. Such a protocol also counts the requests and
+  // True for Kafka's protocol, whose layer throttles the client itself. The bytes are
+  // still counted, but the operation is not delayed. That layer also counts the requests and
   // errors of its client itself, because one request can call several operations.
-  bool is_throttled_by_protocol = false;
+  bool is_kafka = false;
   // Lets the shards that serve one fetch wait for data together. Set only in per-shard
   // sub-requests.
   std::shared_ptr<JointWait> joint_wait = nullptr;

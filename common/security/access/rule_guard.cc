@@ -133,7 +133,7 @@ RuleGuard::RuleGuard(SecurityContext& shared, const MethodRule& rule, const Requ
                     .client_id = std::string_view(client_.client_id).substr(0, kMaxNameBytes),
                     .address = std::string_view(host_).substr(0, kMaxNameBytes),
                     .library = client_.library.text(),
-                    .is_kafka = client.is_throttled_by_protocol});
+                    .is_kafka = client.is_kafka});
 }
 
 void RuleGuard::Refresh() {

@@ -12,11 +12,15 @@
 
 namespace conclave::controller {
 
-absl::Status CheckSettingLevel(const SettingDefinition& definition, FeatureLevel level) {
-  if (definition.level <= level) return absl::OkStatus();
+absl::Status CheckSettingLevel(const SettingDefinition& definition, const std::string& value,
+                               FeatureLevel level) {
+  const auto of_value = definition.levels_of_values.find(value);
+  const bool is_new_value = of_value != definition.levels_of_values.end();
+  const FeatureLevel needed = is_new_value ? of_value->second : definition.level;
+  if (needed <= level) return absl::OkStatus();
   return MakeError(v1::UNSUPPORTED_VERSION, "setting ", definition.key,
-                   " while the cluster runs needs feature level ", definition.level,
-                   ", but the cluster has level ", level,
+                   is_new_value ? " to " + value : " while the cluster runs",
+                   " needs feature level ", needed, ", but the cluster has level ", level,
                    ". Upgrade all nodes, and run 'conclave cluster upgrade'");
 }
 
@@ -65,7 +69,7 @@ absl::StatusOr<ConfigMap> ApplyAlterations(const SettingsSchema& schema, Feature
   // The map of the request has no fixed order, but the first error must always be the same.
   for (const auto& [key, value] : ConfigMap(request.set().begin(), request.set().end())) {
     ASSIGN_OR_RETURN(after[key], schema.Check(key, value));
-    RETURN_IF_ERROR(CheckSettingLevel(*schema.Find(key), level));
+    RETURN_IF_ERROR(CheckSettingLevel(*schema.Find(key), after[key], level));
   }
   for (const std::string& key : request.unset()) {
     if (schema.Find(key) == nullptr) return schema.UnknownKey(key);

@@ -14,7 +14,8 @@
 namespace conclave::controller {
 
 // Returns UNSUPPORTED_VERSION if storing the setting needs a higher feature level than `level`.
-absl::Status CheckSettingLevel(const SettingDefinition& definition, FeatureLevel level);
+absl::Status CheckSettingLevel(const SettingDefinition& definition, const std::string& value,
+                               FeatureLevel level);
 
 // Returns INVALID_CONFIG if a topic's own setting `remote.storage.enable` becomes true although the
 // cluster has no bucket.

@@ -14,6 +14,7 @@
 #include "common/data/metadata/partition.h"
 #include "conclave/v1/controller.pb.h"
 #include "controller/core/base/full_disk_timer.h"
+#include "controller/core/base/slow_broker_detector.h"
 
 namespace conclave::controller {
 
@@ -97,6 +98,8 @@ class ReplicaReports {
   void SetPowerLossWait(Duration wait) { power_loss_wait_ = wait; }
   Duration power_loss_wait() const { return power_loss_wait_; }
   const std::vector<SetAside>& SetAsideOn(BrokerId broker) const;
+  SlowBrokerDetector& slowness() { return slowness_; }
+  const SlowBrokerDetector& slowness() const { return slowness_; }
 
  private:
   struct BrokerReports {
@@ -123,6 +126,7 @@ class ReplicaReports {
   // The reports of each broker. Brokers that have reported nothing have no entry.
   std::map<BrokerId, BrokerReports> brokers_;
   std::map<DirectoryId, uint64_t> free_bytes_;
+  SlowBrokerDetector slowness_;
 };
 
 }  // namespace conclave::controller

@@ -2,11 +2,13 @@
 
 #include <algorithm>
 
+#include "common/data/metadata/demotion.h"
+#include "common/data/metadata/image.h"
 #include "controller/core/base/broker_records.h"
 
 namespace conclave::controller {
 
-std::vector<BrokerDirectory> ChangedDirectories(const Broker& broker,
+std::vector<BrokerDirectory> ChangedDirectories(const MetadataImage& image, const Broker& broker,
                                                 const ReplicaReports& reports) {
   auto online = std::ranges::count(broker.directories, false, &BrokerDirectory::offline);
   std::vector<BrokerDirectory> changed;
@@ -19,14 +21,16 @@ std::vector<BrokerDirectory> ChangedDirectories(const Broker& broker,
     // A new controller does not know for how long the disk has been full.
     after.cannot_write =
         !after.offline && (disk.CannotWrite() || (before.cannot_write && disk.full.IsFull()));
+    after.is_demoted = !after.offline && (IsDemotedByOperator(image, broker.id) ||
+                                          reports.slowness().VerdictOn(before.id).is_demoted);
     if (after != before) changed.push_back(std::move(after));
   }
   return changed;
 }
 
-void AddDirectoryRecords(const Broker& broker, const ReplicaReports& reports,
-                         BatchBuilder& builder) {
-  for (const BrokerDirectory& directory : ChangedDirectories(broker, reports))
+void AddDirectoryRecords(const MetadataImage& image, const Broker& broker,
+                         const ReplicaReports& reports, BatchBuilder& builder) {
+  for (const BrokerDirectory& directory : ChangedDirectories(image, broker, reports))
     builder.Add(DirectoryRecord(broker, directory));
 }
 

@@ -142,6 +142,7 @@ v1::DescribeClusterResponse DescribeCluster(const MetadataImage& image) {
     out.set_leads(static_cast<int32_t>(image.PartitionsLedBy(id).size()));
     out.set_replicas(static_cast<int32_t>(image.PartitionsOn(id).size()));
     out.set_rack(broker.rack);
+    out.set_is_demoted(broker.HasDemotedDirectory());
     out.set_is_decommissioned(image.balance().IsDecommissioned(id));
     *out.mutable_listeners() = ToRegistration(broker).listeners();
     for (const BrokerDirectory& directory : broker.directories)

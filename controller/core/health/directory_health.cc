@@ -4,6 +4,7 @@
 #include <string>
 
 #include "absl/strings/str_cat.h"
+#include "common/data/metadata/demotion.h"
 #include "controller/core/health/full_disk_advice.h"
 
 namespace conclave::controller {
@@ -93,6 +94,33 @@ std::vector<v1::HealthFinding> FindDirectoryProblems(const MetadataImage& image,
           "a disk' in docs/operations.md"));
     }
   }
+  return findings;
+}
+
+std::vector<v1::HealthFinding> FindSlowness(const MetadataImage& image, const Broker& broker,
+                                            const ReplicaReports& reports) {
+  std::vector<v1::HealthFinding> findings;
+  if (IsDemotedByOperator(image, broker.id)) {
+    findings.push_back(
+        DiskFinding(broker, "is demoted", "an operator has demoted it",
+                    absl::StrCat("When it works well again, run 'conclave broker demote ",
+                                 broker.id.value(), " --undo'")));
+    findings.back().set_lasts(true);
+  }
+  for (const BrokerDirectory& directory : broker.directories) {
+    const auto verdict = reports.slowness().VerdictOn(directory.id);
+    if (verdict.evidence.empty()) continue;
+    findings.push_back(DiskFinding(
+        broker,
+        absl::StrCat("is slow", InDirectory(broker, directory.path),
+                     directory.is_demoted ? ", and is demoted" : ", but is not demoted"),
+        verdict.evidence,
+        absl::StrCat("Check the disk, the CPU and the network of that machine. This entry "
+                     "disappears when the broker has worked well for ",
+                     verdict.recovery_time.milliseconds() / 1000,
+                     " s. See 'A broker is slow' in docs/operations.md")));
+  }
+  for (v1::HealthFinding& finding : findings) finding.set_problem(v1::HEALTH_PROBLEM_BROKER_SLOW);
   return findings;
 }
 

@@ -19,6 +19,10 @@ std::vector<v1::HealthFinding> FindDirectoryProblems(const MetadataImage& image,
                                                      const Broker& broker,
                                                      const v1::DescribeBrokerResponse& answer);
 
+// Returns a finding for each slow directory, and one if an operator has demoted the broker.
+std::vector<v1::HealthFinding> FindSlowness(const MetadataImage& image, const Broker& broker,
+                                            const ReplicaReports& reports);
+
 }  // namespace conclave::controller
 
 #endif  // CONCLAVE_CONTROLLER_CORE_HEALTH_DIRECTORY_HEALTH_H_

@@ -237,6 +237,7 @@ class HealthAssessment {
                            answer->follower_failures_size() == 1 ? ": " : ", for example: ",
                            answer->follower_failures(0).error())};
     }
+    if (disk->is_demoted) return {Reason::Step::kSeeBroker, name + " is demoted"};
     return {Reason::Step::kWait, name + " has not caught up with the leader, and reports no error"};
   }
 
@@ -273,6 +274,7 @@ class HealthAssessment {
     if (broker.fenced) return AddDown(broker);
     AddDamage(broker);
     AddSetAside(broker);
+    AddFindings(FindSlowness(in_.image, broker, in_.reports));
     AddFindings(FindHangingDisks(broker, in_.reports));
     const auto answer = in_.answers.find(broker.id);
     if (answer == in_.answers.end()) return;

@@ -9,8 +9,10 @@
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/config/topic_config.h"
+#include "common/data/metadata/topic.h"
 #include "controller/core/base/batch_builder.h"
 #include "controller/core/base/broker_records.h"
+#include "controller/core/base/flush_policy.h"
 #include "controller/core/leadership/leadership_plan.h"
 #include "controller/core/placement/moves.h"
 #include "controller/core/placement/reassignment.h"
@@ -36,6 +38,7 @@ class IsrChange {
     MaybeFinishReassignment(
         *before_, [this](BrokerId broker) { return image_.FindBroker(broker)->IsEligible(); },
         *after);
+    if (IsSynced()) after->flush_policy = WantedFlushPolicy(configs(), *after);
     return after;
   }
 
@@ -63,13 +66,10 @@ class IsrChange {
   absl::StatusOr<Partition> WithProposedIsr() const {
     RETURN_IF_ERROR(CheckMembers());
     Partition after = *before_;
+    if (IsSynced()) after.flush_policy = v1::FLUSH_POLICY_FSYNC;
     ChangeIsr(after, ProposedIsr(), Minimum());
     if (std::ranges::any_of(proposal_.new_isr(), &v1::IsrMember::is_future))
       FinishDirectoryMove(after);
-    if (proposal_.synced() &&
-        !IsUnsyncedAcknowledged(image_.FindTopicIncludingDeleted(id_.topic)->configs)) {
-      after.flush_policy = v1::FLUSH_POLICY_FSYNC;
-    }
     return after;
   }
 
@@ -99,9 +99,16 @@ class IsrChange {
     return after;
   }
 
+  const ConfigMap& configs() const { return image_.FindTopicIncludingDeleted(id_.topic)->configs; }
+
+  // Returns true if each replica that stays electable has synced all committed records.
+  bool IsSynced() const {
+    return proposal_.synced() && !proposal_.hand_over() && !IsUnsyncedAcknowledged(configs()) &&
+           ProposedIsr().size() >= Minimum();
+  }
+
   size_t Minimum() const {
-    return EffectiveMinInsyncReplicas(image_.FindTopicIncludingDeleted(id_.topic)->configs,
-                                      before_->ReplicasForMinIsr());
+    return EffectiveMinInsyncReplicas(configs(), before_->ReplicasForMinIsr());
   }
 
   v1::NodeHint LeaderHint() const {

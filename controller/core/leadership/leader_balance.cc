@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "common/data/metadata/demotion.h"
+
 namespace conclave::controller {
 namespace {
 
@@ -22,10 +24,19 @@ void LeaderBalance::Begin(const MetadataImage& image, MonotonicTime now) {
 }
 
 std::vector<PartitionId> LeaderBalance::FindDue(const MetadataImage& image, MonotonicTime now) {
-  if (now < next_check_) return {};
+  std::vector<PartitionId> due;
+  if (now >= next_handover_) {
+    next_handover_ = MonotonicTime::Never();
+    for (const auto& [id, broker] : image.brokers()) {
+      if (!broker.HasDemotedDirectory()) continue;
+      for (const PartitionId& led : image.PartitionsLedBy(id)) {
+        if (IsDemoted(image, *image.FindPartition(led), id)) due.push_back(led);
+      }
+    }
+  }
+  if (now < next_check_) return due;
   next_check_ = now + interval_;
   const auto before = std::exchange(up_, EligibleIn(image));
-  std::vector<PartitionId> due;
   for (const auto& [broker, epoch] : up_) {
     const auto found = before.find(broker);
     if (found == before.end() || found->second != epoch) continue;

@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_CONTROLLER_CORE_LEADERSHIP_LEADER_BALANCE_H_
 #define CONCLAVE_CONTROLLER_CORE_LEADERSHIP_LEADER_BALANCE_H_
 
+#include <algorithm>
 #include <map>
 #include <utility>
 #include <vector>
@@ -23,11 +24,15 @@ class LeaderBalance {
 
   // Call Begin() when the controller becomes active and End() when it no longer is.
   void Begin(const MetadataImage& image, MonotonicTime now);
-  void End() { next_check_ = MonotonicTime::Never(); }
+  void End() { next_check_ = next_handover_ = MonotonicTime::Never(); }
   // Returns true if the interval has changed. An active controller must then call Begin() again.
   bool SetInterval(Duration interval) { return std::exchange(interval_, interval) != interval; }
 
-  MonotonicTime NextDeadline() const { return next_check_; }
+  // Lets FindDue() soon return the partitions of demoted brokers, even if the checks are disabled.
+  void RequestHandovers(MonotonicTime now) {
+    next_handover_ = std::min(next_handover_, now + Duration::Milliseconds(600));
+  }
+  MonotonicTime NextDeadline() const { return std::min(next_check_, next_handover_); }
   // Returns the partitions whose preferred replica is not the leader, although its broker was
   // active at the last two checks. The caller must check that the replica is in sync. Returns
   // nothing before the next check is due.
@@ -36,6 +41,7 @@ class LeaderBalance {
  private:
   Duration interval_;
   MonotonicTime next_check_ = MonotonicTime::Never();
+  MonotonicTime next_handover_ = MonotonicTime::Never();
   // The brokers that were active at the last check, with their epochs.
   std::map<BrokerId, BrokerEpoch> up_;
 };

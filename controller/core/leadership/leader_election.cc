@@ -28,10 +28,10 @@ absl::Status ElectionError(v1::ElectionType type, const std::string& name,
   if (partition.leader == preferred) {
     return MakeError(v1::ELECTION_NOT_NEEDED, leader + ", as preferred");
   }
-  return MakeError(v1::ELIGIBLE_LEADERS_NOT_AVAILABLE, "broker ", preferred.value(),
-                   ", preferred for ", name,
-                   ", cannot lead now: it is not active, not in sync or not reachable, or its disk "
-                   "hung or was full within the last minute; see 'conclave cluster health'");
+  return MakeError(
+      v1::ELIGIBLE_LEADERS_NOT_AVAILABLE, "broker ", preferred.value(), ", preferred for ", name,
+      ", cannot lead now: it is demoted, not active, not in sync or not reachable, or its disk "
+      "hung or was full within the last minute; see 'conclave cluster health'");
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/data/config/topic_config.h"
+#include "common/data/metadata/demotion.h"
 #include "common/data/metadata/offsets_topic.h"
 #include "controller/core/base/broker_names.h"
 #include "controller/core/base/partition_note.h"
@@ -30,6 +31,7 @@ void AddNotCompared(Partition& partition, std::vector<BrokerId> brokers) {
 
 // Call this if replicas outside the ISR may lack committed records from now on.
 void ClearElr(Partition& partition) {
+  if (partition.HasSyncQuorum()) return;
   partition.elr.clear();
   if (partition.flush_policy == v1::FLUSH_POLICY_FSYNC) partition.stopped_uncleanly.clear();
 }
@@ -42,7 +44,7 @@ bool HasOtherElectable(const Partition& partition, BrokerId broker) {
 
 // Returns true if the longest log among `stopped_uncleanly` has every acknowledged record.
 bool FurthestHasAllRecords(const Partition& partition) {
-  return partition.flush_policy == v1::FLUSH_POLICY_FSYNC || HasRecoveryNote(partition);
+  return partition.flush_policy != v1::FLUSH_POLICY_REPLICATED || HasRecoveryNote(partition);
 }
 
 std::string DescribeUncleanStops(const Partition& partition) {
@@ -74,7 +76,7 @@ void ChangeIsr(Partition& partition, std::vector<BrokerId> isr, size_t minimum) 
   std::vector<BrokerId> eligible = partition.elr;
   eligible.insert(eligible.end(), partition.isr.begin(), partition.isr.end());
   for (const BrokerId member : isr) Erase(eligible, member);
-  if (isr.size() >= minimum) {
+  if (isr.size() >= minimum && !partition.HasSyncQuorum()) {
     eligible.clear();
     partition.stopped_uncleanly.clear();
   }
@@ -144,6 +146,7 @@ LeadershipPlan::Condition LeadershipPlan::ConditionOf(BrokerId broker,
   const ReplicaReports::Disk disk = DiskOf(broker, partition);
   if (disk.hangs_now || IsUnreachable(broker, partition)) return Condition::kUnresponsive;
   if (disk.full.WasJustFull()) return Condition::kFull;
+  if (IsDemoted(image_, partition, broker)) return Condition::kDemoted;
   if (disk.hangs) return Condition::kRecentlyHung;
   return disk.full.WasRecentlyFull() ? Condition::kRecentlyFull : Condition::kHealthy;
 }
@@ -188,8 +191,8 @@ std::optional<BrokerId> LeadershipPlan::FurthestCandidate(const PartitionId& id,
 }
 
 bool LeadershipPlan::HasLostPower(const Partition& partition) const {
-  return partition.flush_policy == v1::FLUSH_POLICY_FSYNC && !partition.stopped_uncleanly.empty() &&
-         !AwaitsFirstElection(image_, partition);
+  return partition.flush_policy != v1::FLUSH_POLICY_REPLICATED &&
+         !partition.stopped_uncleanly.empty() && !AwaitsFirstElection(image_, partition);
 }
 
 std::optional<PowerLossElection> LeadershipPlan::PowerLossCandidate(
@@ -209,7 +212,8 @@ std::optional<BrokerId> LeadershipPlan::UncleanCandidate(const PartitionId& id,
   if (!may_be_added && AwaitsFirstElection(image_, partition)) return std::nullopt;
   // A replica that has lost power will lead soon, and should have all records.
   const auto will_lead = [&](BrokerId broker) {
-    return IsEligible(broker, partition) && !reports_.IsDamaged(broker, id);
+    return IsEligible(broker, partition) && !reports_.IsDamaged(broker, id) &&
+           !(partition.HasSyncQuorum() && reports_.HasWaited(broker, id));
   };
   if (!may_be_added && HasLostPower(partition) &&
       std::ranges::any_of(partition.stopped_uncleanly, will_lead)) {
@@ -400,7 +404,7 @@ void LeadershipPlan::MoveLeadersAwayFrom(BrokerId broker) {
     if (partition.leader == broker || !partition.InIsr(broker)) continue;
     const size_t minimum = MinimumOf(id);
     // The broker leaves the ISR only if enough other members remain, at least one.
-    if (partition.isr.size() > std::max<size_t>(minimum, 1)) Erase(Edit(id).isr, broker);
+    if (partition.isr.size() > std::max<size_t>(minimum, 1)) RemoveFromIsr(id, broker);
   }
 }
 
@@ -440,7 +444,9 @@ void LeadershipPlan::RemoveUncleanReplica(const PartitionId& id, BrokerId broker
   // If there is a leader and the ISR has its minimum size, the partition does not need the log of
   // this broker. Acknowledged records are then lost only if all remaining members of the ISR lose
   // them, too. These are at least min.insync.replicas brokers.
-  if (partition.leader != kNoBroker && partition.isr.size() >= MinimumOf(id)) return;
+  if (partition.leader != kNoBroker && partition.isr.size() >= MinimumOf(id) &&
+      !partition.HasSyncQuorum())
+    return;
   partition.stopped_uncleanly.push_back(broker);
   partition.stopped_uncleanly = partition.InAssignmentOrder(partition.stopped_uncleanly);
   if (partition.leader != kNoBroker) return;
@@ -452,13 +458,13 @@ void LeadershipPlan::RemoveUncleanReplica(const PartitionId& id, BrokerId broker
 
 void LeadershipPlan::HandleUncleanStop(BrokerId broker, DirectoryId directory) {
   for (const PartitionId& id : PartitionsIn(broker, directory)) {
-    if (Current(id).flush_policy == v1::FLUSH_POLICY_REPLICATED) RemoveUncleanReplica(id, broker);
+    if (Current(id).flush_policy != v1::FLUSH_POLICY_FSYNC) RemoveUncleanReplica(id, broker);
   }
 }
 
 void LeadershipPlan::HandlePowerLoss(BrokerId broker, DirectoryId directory) {
   for (const PartitionId& id : PartitionsIn(broker, directory)) {
-    if (Current(id).flush_policy == v1::FLUSH_POLICY_FSYNC) RemoveUncleanReplica(id, broker);
+    if (Current(id).flush_policy != v1::FLUSH_POLICY_REPLICATED) RemoveUncleanReplica(id, broker);
   }
 }
 
@@ -471,7 +477,7 @@ void LeadershipPlan::HandleJournalDamage(BrokerId broker, DirectoryId directory,
       "other replicas and use 'conclave topic elect-leader --unclean'");
   for (const PartitionId& id : PartitionsIn(broker, directory)) {
     const Partition& current = Current(id);
-    if (current.flush_policy == v1::FLUSH_POLICY_FSYNC && current.IsElectable(broker)) {
+    if (current.flush_policy != v1::FLUSH_POLICY_REPLICATED && current.IsElectable(broker)) {
       RemoveFromIsrAndElr(id, broker, note);
     }
   }
@@ -558,6 +564,14 @@ void LeadershipPlan::RemoveImpairedFollower(const PartitionId& id, BrokerId brok
   RemoveFromIsr(id, broker);
 }
 
+void LeadershipPlan::RemoveDemotedFollowers(BrokerId broker) {
+  if (!image_.FindBroker(broker)->HasDemotedDirectory()) return;
+  for (const PartitionId& id : image_.PartitionsOn(broker)) {
+    if (Current(id).InIsr(broker) && MustStayOutOfIsr(image_, id.topic, Current(id), broker))
+      RemoveImpairedFollower(id, broker);
+  }
+}
+
 void LeadershipPlan::CancelDirectoryMoves(BrokerId broker, DirectoryId directory) {
   for (const PartitionId& id : image_.MovingPartitions()) {
     const Partition& partition = Current(id);
@@ -592,6 +606,12 @@ void LeadershipPlan::ElectUncleanly(const PartitionId& id) {
 
 void LeadershipPlan::ElectPreferred(const PartitionId& id) {
   const Partition& partition = Current(id);
+  if (IsDemoted(image_, partition, partition.leader)) {
+    const auto best = CleanCandidate(partition);
+    if (best && partition.InIsr(*best) && ConditionOf(*best, partition) < Condition::kDemoted)
+      Elect(id, "");
+    return;
+  }
   const BrokerId preferred = partition.replicas.front().broker;
   if (partition.leader == preferred || !partition.InIsr(preferred) ||
       !IsEligible(preferred, partition) ||

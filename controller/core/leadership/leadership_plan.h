@@ -19,7 +19,8 @@ namespace conclave::controller {
 
 // Replaces the ISR of a partition. If the new ISR has fewer than `minimum` members, the replicas
 // that left become eligible leader replicas (ELR, KIP-966). Otherwise the ELR and the list
-// `stopped_uncleanly` are cleared. Members of the new ISR leave `not_compared`.
+// `stopped_uncleanly` are cleared, except under FLUSH_POLICY_QUORUM. Members of the new ISR leave
+// `not_compared`.
 void ChangeIsr(Partition& partition, std::vector<BrokerId> isr, size_t minimum);
 
 // Calculates how partitions change when brokers start, stop, fail or lose directories. All rules
@@ -45,6 +46,8 @@ void ChangeIsr(Partition& partition, std::vector<BrokerId> isr, size_t minimum);
 // - If a replica was removed by an unclean stop and the ISR is then below its minimum, the
 //   partition remembers the replica until the ISR reaches the minimum. Other members may have
 //   stopped uncleanly too, without the controller knowing it yet.
+// - Under FLUSH_POLICY_QUORUM, each replica that leaves the ISR is remembered, whatever the ISR's
+// size. One that has stopped uncleanly leads only after a comparison with a second one.
 // - An election raises the leader epoch and any change raises the partition epoch, each by one for
 //   a whole plan.
 //
@@ -77,17 +80,17 @@ class LeadershipPlan {
   // Moves leaderships away from a broker that is stopping, where another replica can lead. Removes
   // the broker from each ISR that still has its minimum size without it.
   void MoveLeadersAwayFrom(BrokerId broker);
-  // Removes `broker` from the ISR and the ELR of its partitions with flush.policy=replicated,
-  // because it may have lost acknowledged records there. Call this after an unclean stop. The
-  // broker must be fenced. Affects only the replicas in `directory`.
+  // Removes `broker` from the ISR and the ELR of its partitions with flush.policy=replicated or
+  // quorum, because it may have lost acknowledged records there. Call this after an unclean stop.
+  // The broker must be fenced. Affects only the replicas in `directory`.
   void HandleUncleanStop(BrokerId broker, DirectoryId directory);
-  // Removes `broker` from the ISR and the ELR of its partitions with flush.policy=fsync. Call this
-  // if the broker's disk may have lost synced records, as after a power loss. Affects only the
-  // replicas in `directory`.
+  // Removes `broker` from the ISR and the ELR of its partitions with flush.policy=fsync or quorum.
+  // Call this if the broker's disk may have lost synced records, as after a power loss. Affects
+  // only the replicas in `directory`.
   void HandlePowerLoss(BrokerId broker, DirectoryId directory);
-  // Removes `broker` from the ISR and the ELR of its partitions with flush.policy=fsync, even as
-  // the last member, because its journal has lost records. `what` describes the damage to an
-  // operator. Affects only the replicas in `directory`.
+  // Removes `broker` from the ISR and the ELR of its partitions with flush.policy=fsync or quorum,
+  // even as the last member, because its journal has lost records. `what` describes the damage to
+  // an operator. Affects only the replicas in `directory`.
   void HandleJournalDamage(BrokerId broker, DirectoryId directory, const std::string& what);
   // Removes the replicas that `broker` has reported as damaged from ISR and ELR. A damaged replica
   // whose log can be opened still serves its undamaged records in two cases: it is the leader and
@@ -98,6 +101,8 @@ class LeadershipPlan {
   // follower can reach it. A leadership moves only to a replica in a better condition. If the
   // broker would delay acknowledgements, it also leaves each ISR that has enough other members.
   void MoveLeadersIfImpaired(BrokerId broker);
+  // Removes the demoted followers of `broker` from each ISR that can spare them.
+  void RemoveDemotedFollowers(BrokerId broker);
   // Handles the permanent loss of the replicas in a directory. Each starts again, empty, in the
   // directory that `replacement` returns.
   void HandleLostDirectory(BrokerId broker, DirectoryId directory,
@@ -109,7 +114,7 @@ class LeadershipPlan {
   // Elects a leader for one partition without a leader, as if its topic allowed unclean election.
   void ElectUncleanly(const PartitionId& id);
   // Makes the first replica in assignment order the leader, if it is eligible and in sync, and its
-  // broker's disk does not hang.
+  // broker is healthy. Also replaces a demoted leader by the best member of the ISR.
   void ElectPreferred(const PartitionId& id);
   // Clears the ELR of a topic's partitions that have a leader. Used when the topic's minimum ISR
   // size changes, because the replicas joined the ELR under the old minimum.
@@ -137,6 +142,8 @@ class LeadershipPlan {
     kRecentlyFull,
     // The disk works, but has hung within the last minute.
     kRecentlyHung,
+    // The replica is in a demoted directory.
+    kDemoted,
     // The disk refuses records, or did so seconds ago. The broker still serves consumers.
     kFull,
     // The disk hangs, or no follower can reach the broker.
@@ -162,8 +169,9 @@ class LeadershipPlan {
   // nullopt until all of them are back, and while ISR or ELR has a member.
   std::optional<BrokerId> FurthestCandidate(const PartitionId& id,
                                             const Partition& partition) const;
-  // Returns true if the partition uses FLUSH_POLICY_FSYNC and has replicas in `stopped_uncleanly`
-  // because of a power loss. Returns false if a recovery of the quorum has put them there.
+  // Returns true if the partition commits only synced records and has replicas in
+  // `stopped_uncleanly` because of a power loss. Returns false if a recovery of the quorum has put
+  // them there.
   bool HasLostPower(const Partition& partition) const;
   std::optional<PowerLossElection> PowerLossCandidate(const PartitionId& id,
                                                       const Partition& partition) const;

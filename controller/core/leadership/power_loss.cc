@@ -22,6 +22,8 @@ std::optional<PowerLossElection> ChooseAfterPowerLoss(
     has_waited = has_waited || reports.HasWaited(broker, id);
   }
   if (!best) return std::nullopt;
+  // Of any two replicas, one has synced all committed records.
+  if (partition.HasSyncQuorum() && ends.size() < 2) return std::nullopt;
   PowerLossElection election{*best, {}, {}};
   for (const PartitionReplica& replica : partition.replicas) {
     const BrokerId broker = replica.broker;
@@ -44,6 +46,18 @@ std::string DescribePowerLoss(const Partition& partition, Duration wait) {
     if (partition.IsElectable(replica.broker)) electable.push_back(replica.broker);
   }
   const std::string lost = BrokerNames(partition.stopped_uncleanly) + " may have lost power";
+  if (partition.HasSyncQuorum()) {
+    return absl::StrCat(
+        lost,
+        ". With flush.policy=quorum, one replica may lack the last acknowledged records, so the "
+        "controller must compare two",
+        electable.size() == 1
+            ? ", but no second one is left"
+            : absl::StrCat(". Start ", BrokerNames(electable), ". Two of them are enough after ",
+                           wait.milliseconds(), " ms (power.loss.election.wait.ms)"),
+        ". To continue with one replica, and to accept a possible loss, use 'conclave topic "
+        "elect-leader --unclean'");
+  }
   if (electable.size() == 1) return lost + ", and leads again as soon as it is active";
   return absl::StrCat(lost, ". The controller waits for ", BrokerNames(electable),
                       " and elects the one with the most records. Start all of them. If some are "

@@ -19,7 +19,7 @@ DirectoryId DirectoryChooser::Choose(const Broker& broker, bool leads) {
   CountReplicas(broker.id);
   const auto is_impaired = [&](const BrokerDirectory& directory) {
     const ReplicaReports::Disk disk = reports_.DiskOf(broker.id, directory.id);
-    return directory.cannot_write || disk.hangs || disk.full.IsFull() ||
+    return directory.cannot_write || directory.is_demoted || disk.hangs || disk.full.IsFull() ||
            image_.balance().IsDecommissioned(broker.id, directory.id);
   };
   uint64_t most_free = 0;

@@ -37,6 +37,9 @@ Partition BeginReassignment(const Partition& before, const std::vector<Partition
 void MaybeFinishReassignment(const Partition& before,
                              const std::function<bool(BrokerId)>& is_eligible, Partition& after) {
   if (!after.IsReassigned() || after.leader == kNoBroker) return;
+  // A replica that leaves may have one of only two synced copies. The leader soon reports that all
+  // have synced.
+  if (after.HasSyncQuorum()) return;
   std::vector<PartitionReplica> staying;
   for (const PartitionReplica& replica : after.replicas) {
     if (!after.Stays(replica.broker)) continue;

@@ -102,7 +102,8 @@ std::string WhyOperatorMustElect(const PartitionId& id, const Partition& partiti
       newer.push_back(replica.broker.value());
     }
   }
-  if (lost.size() >= minimum) {
+  if (lost.size() >= minimum ||
+      (partition.HasSyncQuorum() && lost.size() + 1 >= partition.replicas.size())) {
     return absl::StrCat(
         "possible loss of acknowledged records: the controller quorum was recovered, and the "
         "replicas on these brokers are lost or damaged: ",

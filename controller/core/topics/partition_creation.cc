@@ -8,9 +8,9 @@
 #include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
-#include "common/data/config/topic_config.h"
 #include "common/data/metadata/topic_name.h"
 #include "controller/core/base/batch_builder.h"
+#include "controller/core/base/flush_policy.h"
 #include "controller/core/base/unknown_topic.h"
 #include "controller/core/placement/placement.h"
 #include "controller/core/topics/creation_limits.h"
@@ -52,13 +52,13 @@ Partition NewPartition(const MetadataImage& image, const std::vector<BrokerId>& 
                        DirectoryChooser& directories) {
   Partition partition;
   partition.is_placed_by_hand = is_placed_by_hand && image.feature_level() >= kBalanceLevel;
-  if (IsUnsyncedAcknowledged(configs)) partition.flush_policy = v1::FLUSH_POLICY_REPLICATED;
   for (BrokerId id : brokers) {
     const Broker& broker = *image.FindBroker(id);
     partition.replicas.push_back({id, directories.Choose(broker, id == brokers.front())});
     if (broker.IsEligible()) partition.isr.push_back(id);
   }
   partition.leader = partition.isr.front();
+  partition.flush_policy = WantedFlushPolicy(configs, partition);
   return partition;
 }
 

@@ -65,7 +65,7 @@ class TopicCreation {
                      CheckTopicConfigs({topic.configs().begin(), topic.configs().end()}));
     RETURN_IF_ERROR(CheckHasBucketFor(image_, {}, configs));
     for (const auto& [key, value] : configs)
-      RETURN_IF_ERROR(CheckSettingLevel(*TopicSettings().Find(key), image_.feature_level()));
+      RETURN_IF_ERROR(CheckSettingLevel(*TopicSettings().Find(key), value, image_.feature_level()));
     ASSIGN_OR_RETURN(const auto assignments,
                      topic.assignments().empty() ? Place(topic) : ReadAssignments(topic));
     RETURN_IF_ERROR(CheckSettingSizes({}, configs, assignments.size()));

@@ -2,13 +2,13 @@
 
 from xml.sax.saxutils import escape
 
-from comparison.loads import HIGHER_IS_BETTER, LOADS, figure_name
+from comparison.loads import EVERYDAY_LOADS, HIGHER_IS_BETTER, LOADS, figure_name
 from tables import KAFKA, median, number
 from versions import CURRENT
 
 _WIDTH, _LEFT, _LONGEST_BAR, _BAR, _ROW = 760, 250, 400, 15, 44
 _COLOURS = {CURRENT: "#1565c0", KAFKA: "#b0b7bf"}
-_ROWS = [*(("plain", load) for load in LOADS), ("volumes", "quiet"), ("volumes", "keyed")]
+_ROWS = [*(("plain", load) for load in EVERYDAY_LOADS), ("volumes", "quiet"), ("volumes", "keyed")]
 # Each group has its title, its unit, and whether a higher figure is better.
 _GROUPS = [("Median latency: shorter is better", "ms", False), ("Throughput: longer is better", "MB/s", True)]
 _DETAILS = {"ack_p50_ms": "until the acknowledgement", "delivery_p50_ms": "until the delivery"}

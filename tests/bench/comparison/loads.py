@@ -2,6 +2,8 @@
 
 from typing import NamedTuple
 
+from tables import KAFKA
+
 # The small replicated record without Conclave has the rate and the size of the load `quiet`.
 QUIET_RATE = 1000
 MANY_SHARDS = 8
@@ -30,6 +32,13 @@ LOADS = {
     "reread": Load("reading stored records", "-batch 524288 -reread 300000", _THROUGHPUT),
 }
 
+EVERYDAY_LOADS = tuple(LOADS)
+# trouble.py makes the faults.
+TROUBLES = {"no-trouble": "200 records a second", "disk-stalls": "every 2 s, another disk stalls for 300 ms; with `quorum`",
+            "slow-disk": "one disk has allowed 50 writes a second for 25 s",
+            "slow-broker": "one broker has been paused for 300 of every 500 ms for 25 s"}
+LOADS |= {name: Load(text, "-linger 0 -keyed -consumers 1", ("ack_p99_ms", "ack_p50_ms"), 200) for name, text in TROUBLES.items()}
+
 FIGURES = {
     "ack_p50_ms": "acknowledgement p50, ms",
     "ack_p99_ms": "acknowledgement p99, ms",
@@ -43,22 +52,28 @@ HIGHER_IS_BETTER = ("mb_s",)
 
 # Each variant has a title and its loads.
 VARIANTS = {
-    "plain": ("One disk, plain text", tuple(LOADS)),
+    "plain": ("One disk, plain text", EVERYDAY_LOADS),
     "shards": (f"Conclave with {MANY_SHARDS} shards", ("quiet", "services", "default-batches")),
     "volumes": ("Limited volumes", ("quiet", "keyed", "large-batches")),
+    "trouble": ("While one part is slow", tuple(TROUBLES)),
     "tls": ("TLS on all connections", ("quiet", "default-batches", "reread")),
 }
 
-# These are the ratios of Conclave's figures to Kafka's that we aim at.
+# This system only sends the messages and makes the syncs of the load `quiet`.
+BARE_GRPC = "gRPC streams"
+# Each aim is a ratio of Conclave's figure to that of another system.
 AIMS = {
-    ("plain", "services", "ack_p50_ms"): 0.1,
-    ("plain", "quiet", "cpu_ms_per_record"): 0.4,
-    ("plain", "fan-out", "delivery_p50_ms"): 0.25,
-    ("plain", "default-batches", "mb_s"): 2,
-    ("plain", "keyed", "mb_s"): 1.3,
-    ("volumes", "keyed", "mb_s"): 1,
-    ("plain", "reread", "cpu_s_per_gb"): 1,
+    ("trouble", "disk-stalls", "ack_p99_ms"): (1.5, KAFKA),
+    ("trouble", "slow-disk", "ack_p99_ms"): (1.5, KAFKA),
+    ("trouble", "slow-broker", "ack_p99_ms"): (0.1, KAFKA),
+    ("volumes", "quiet", "ack_p50_ms"): (1.3, BARE_GRPC),
+    ("plain", "quiet", "cpu_ms_per_record"): (1.4, BARE_GRPC),
+    ("plain", "keyed", "mb_s"): (1, KAFKA),
+    ("volumes", "keyed", "mb_s"): (1, KAFKA),
+    ("plain", "services", "ack_p50_ms"): (0.25, KAFKA),
 }
+# The part `slow-disk` measures the p99 with 1,000 partitions. This is its aim, in syncs.
+MANY_PARTITIONS_AIM = 6
 
 
 def select_rows(loads=None, variants=None, only_aims=False):

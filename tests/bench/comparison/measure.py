@@ -5,11 +5,12 @@ outside its turns. Conclave keeps running, because it uses about 1 % of a core w
 a restart would make it allocate its journal again during the measurement."""
 
 import contextlib
+import functools
 import time
 from pathlib import Path
 
-from comparison import systems, usage, volumes
-from comparison.loads import FIGURES, HIGHER_IS_BETTER, LOADS, MANY_SHARDS, QUIET_RATE, figure_name
+from comparison import systems, trouble, usage, volumes
+from comparison.loads import BARE_GRPC, FIGURES, HIGHER_IS_BETTER, LOADS, MANY_SHARDS, QUIET_RATE, figure_name
 from context import RECORD, in_turns
 from kafka import Kafka
 from processes import print_message, run_json
@@ -18,7 +19,7 @@ from versions import CURRENT
 from warm_up import warm_up
 
 # The report has these names for the small replicated record without Conclave.
-BARE = {"sockets": [], "gRPC streams": ["--grpc"]}
+BARE = {"sockets": [], BARE_GRPC: ["--grpc"]}
 # The loads of one pass of the warm-up share this time.
 PASS_SECONDS = 40
 # A load without a fixed rate puts about this much into the page cache of three brokers.
@@ -56,7 +57,7 @@ def _start_conclaves(context, stack, variant, disks):
         context.versions.select(version)
         started[version] = systems.of_conclave(systems.start_conclave(
             context, stack, [f"broker.threads = {MANY_SHARDS}"] if variant == "shards" else [],
-            secure=variant == "tls", places=[disk / version for disk in disks]))
+            secure=variant == "tls", places=[disk / f"{variant}-{version}" for disk in disks]))
         # This load lets the brokers allocate their journals, which takes long on a limited volume.
         systems.measure_load(started[version], _client_options(context, LOADS["keyed"], 10 if disks else 3))
     context.versions.select(CURRENT)
@@ -84,6 +85,10 @@ def _measure_turn(context, variant, name, label, system):
     options = _client_options(context, load, context.amount(15, 3) if fills_disk else context.amount(7, 2))
     if not load.rate and not on_volumes:
         context.settle(BURST_MIB)
+    if variant == "trouble":
+        warm_up_s = trouble.BEGINS_AFTER_S + (25 if name.startswith("slow-") else 2)
+        options += ["-warm-up", f"{warm_up_s}s", "-duration", context.amount("12s", "4s")]
+        system = system._replace(turn=functools.partial(trouble.turn, name, system))
     # Kafka must first fill the page cache, or it would seem faster than its disk.
     figures = systems.measure_load(system, options + ["-warm-up", "5s"] * fills_disk, on_volumes)
     context.add_all(figures, figure_name(variant, name), label)
@@ -115,7 +120,7 @@ def _measure_variants(context, rounds, rows, kafka):
     variants = list(dict.fromkeys(variant for variant, _ in rows))
     with contextlib.ExitStack() as stack:
         disks = []
-        if "volumes" in variants:
+        if {"volumes", "trouble"} & set(variants):
             directory = Path(stack.enter_context(context.scratch("volumes")))
             disks = [volumes.mount(stack, directory / f"disk-{broker}") for broker in (1, 2, 3)]
             if kafka:
@@ -131,12 +136,13 @@ def measure(context, rounds):
     def rows_of(*variants):
         return [row for row in context.options.rows if row[0] in variants]
 
-    if rows_of("volumes"):
+    if rows_of("volumes", "trouble"):
         volumes.check_possible()
     systems.client_program()
     # Each cluster of Kafka serves several steps. The volumes come last, because Kafka cannot leave them.
-    for tls, steps in ((False, [rows_of("plain", "shards"), rows_of("volumes")]), (True, [rows_of("tls")])):
-        names = list(dict.fromkeys(name for rows in steps for variant, name in rows if variant != "shards"))
+    for tls, steps in ((False, [rows_of("plain", "shards"), rows_of("volumes", "trouble")]), (True, [rows_of("tls")])):
+        names = list(dict.fromkeys("quiet" if variant == "trouble" else name
+                                   for rows in steps for variant, name in rows if variant != "shards"))
         with context.attempt("The comparison" + " with TLS" * tls), contextlib.ExitStack() as stack:
             kafka = _start_warm_kafka(context, stack, names, tls) if names and context.options.kafka else None
             for rows in filter(None, steps):

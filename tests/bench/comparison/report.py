@@ -2,7 +2,7 @@
 
 import statistics
 
-from comparison.loads import AIMS, FIGURES, HIGHER_IS_BETTER, LOADS, VARIANTS, figure_name, select_rows
+from comparison.loads import AIMS, FIGURES, HIGHER_IS_BETTER, LOADS, MANY_PARTITIONS_AIM, VARIANTS, figure_name, select_rows
 from comparison.usage import limit_of
 from tables import KAFKA, cell, compared, median, number, ratios, spread, table
 from versions import BEFORE, CURRENT
@@ -23,19 +23,25 @@ def _limits(figures, variant, load):
     return "; ".join(f"{system}: {limit}" for system, limit in limits.items())
 
 
-def _aims(figures):
+def _aim_row(load, figure, before, now, aim, is_minimum=False, limit=""):
+    is_met = statistics.median(now) >= aim if is_minimum else statistics.median(now) <= aim
+    return {"load": load, "figure": figure, "before": spread(before), "now": spread(now),
+            "aim": f"{'≥' if is_minimum else '≤'} {aim}", "met": "yes" if is_met else "**no**", "limited by": limit}
+
+
+def _aims(figures, of_slow_disk):
     rows = []
-    for (variant, load, figure), aim in AIMS.items():
+    for (variant, load, figure), (aim, peer) in AIMS.items():
         systems = figures.get(figure_name(variant, load, figure), {})
-        times = ratios(systems.get(CURRENT), systems.get(KAFKA))
-        if not times:
-            continue
-        is_minimum = figure in HIGHER_IS_BETTER
-        is_met = statistics.median(times) >= aim if is_minimum else statistics.median(times) <= aim
-        rows.append({"load": f"`{load}`" + " on limited volumes" * (variant == "volumes"), "figure": FIGURES[figure],
-                     "before, times Kafka": spread(ratios(systems.get(BEFORE), systems[KAFKA])),
-                     "now, times Kafka": spread(times), "aim": f"{'≥' if is_minimum else '≤'} {aim}",
-                     "met": "yes" if is_met else "**no**", "limited by": _limits(figures, variant, load)})
+        if now := ratios(systems.get(CURRENT), systems.get(peer)):
+            rows.append(_aim_row(
+                f"`{load}`" + " on limited volumes" * (variant == "volumes") + ", with `quorum`" * (load == "disk-stalls"),
+                f"{FIGURES[figure].split(',')[0]}, times {KAFKA if peer == KAFKA else 'bare messages and syncs'}",
+                ratios(systems.get(BEFORE), systems[peer]), now, aim, figure in HIGHER_IS_BETTER,
+                _limits(figures, variant, load)))
+    if syncs := of_slow_disk.get("conclave.ack_slow_1000_p99_syncs"):
+        before, now = ([value for _, value in syncs.get(version, [])] for version in (BEFORE, CURRENT))
+        rows.append(_aim_row("1,000 partitions on a slow disk", "acknowledgement p99, in syncs", before, now, MANY_PARTITIONS_AIM))
     return table(rows)
 
 
@@ -76,9 +82,9 @@ def _usage_table(figures):
                   for variant, load in select_rows() for system, used in _usage(figures, variant, load).items()])
 
 
-def sections(figures, with_usage):
+def sections(figures, of_slow_disk, with_usage):
     """Returns pairs of a title and a table. The table is empty if none of its rows was measured."""
-    return [("Aims", _aims(figures)),
+    return [("Aims", _aims(figures, of_slow_disk)),
             *((title, _variant(figures, variant)) for variant, (title, _) in VARIANTS.items()),
             ("The limit of the machine for `quiet`", _small_record(figures)),
             ("Use of the machine", _usage_table(figures) if with_usage else "")]

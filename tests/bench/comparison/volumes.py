@@ -13,8 +13,14 @@ _CGROUP = Path("/sys/fs/cgroup/blkio")
 
 def check_possible():
     if not os.access(_CGROUP / "blkio.throttle.write_bps_device", os.W_OK):
-        raise ProgramFailed("the variant 'volumes' needs root and the controller blkio of cgroup v1; "
+        raise ProgramFailed("the variants 'volumes' and 'trouble' need root and the controller blkio of cgroup v1; "
                             "choose the other variants with --variants")
+
+
+def limit_writes(path, per_second):
+    """Limits the volume that has `path`. 0 means no limit."""
+    device = os.stat(path).st_dev
+    (_CGROUP / "blkio.throttle.write_iops_device").write_text(f"{os.major(device)}:{os.minor(device)} {per_second}")
 
 
 def mount(stack, place):

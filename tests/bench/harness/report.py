@@ -3,9 +3,8 @@
 from comparison import chart
 from comparison import report as comparison
 from parts import COMPARISON, GROUPS, QUEUES
-from parts.native import targets
 from processes import ProgramFailed
-from tables import cell, compared, spread, table
+from tables import cell, compared, table
 from versions import BEFORE, CURRENT
 
 _INTRODUCTION = """\
@@ -22,13 +21,6 @@ each round, so they can differ from the quotient of two columns. If the range of
 no difference. Tables that were measured at different times, such as those with and without TLS, cannot be \
 compared with each other. [tests/bench/README.md](../tests/bench/README.md) describes the loads and \
 the method, and how to measure your own machine."""
-
-_TARGETS = """\
-These targets are for Conclave's own client. ECHO, APPEND, PULL and SYNC3 are [limits of the machine]\
-(../tests/bench/README.md#the-parts-in-native), and NATS R3 is NATS with three replicas. A figure without a range \
-has only one round, and is rough.
-
-"""
 
 _QUEUES = """\
 Workers accept jobs of 100 bytes while a producer sends them ([the loads](../tests/bench/README.md#queues)). \
@@ -55,15 +47,10 @@ _OTHER_LOGS = [
 def _native_sections(figures):
     native = {name: systems[CURRENT] for part in GROUPS["native"] for name, systems in figures.get(part, {}).items()
               if CURRENT in systems}
-    judged = [{"target": f"{line['group']}: {line['target']}",
-               "required": f"{'≥' if line['sense'] == '>=' else '≤'} {line['bound']:,} {line['unit']}".strip(),
-               "measured": spread(line["values"]), "met": "yes" if line["met"] else "**no**"}
-              for line in targets.judge(native) if line["values"]]
     logs = [{"log, with its own client": log, "acknowledged means": meaning, "MB/s": cell(native.get(throughput)),
              "acknowledgement p50 at 1,000 records a second, µs": cell(native.get(latency))}
             for log, meaning, throughput, latency in _OTHER_LOGS if throughput in native]
-    return [("Targets", _TARGETS + table(judged) if judged else ""),
-            ("Other logs", table(logs) if "nats" in figures or "redis" in figures else "")]
+    return [("Other logs", table(logs) if "nats" in figures or "redis" in figures else "")]
 
 
 def _part_table(part, figures):
@@ -74,7 +61,8 @@ def _part_table(part, figures):
 
 
 def _text(run, figures, for_docs):
-    sections = [*comparison.sections(figures.get(COMPARISON, {}), with_usage=not for_docs), *_native_sections(figures)]
+    sections = [*comparison.sections(figures.get(COMPARISON, {}), figures.get("slow-disk", {}), with_usage=not for_docs),
+                *_native_sections(figures)]
     if not for_docs:
         sections += [(part, _part_table(part, of_part)) for part, of_part in figures.items() if part != COMPARISON]
     elif QUEUES in figures:

@@ -8,11 +8,13 @@ import contextlib
 import json
 import os
 import random
+import re
 import signal
 import subprocess
 import sys
 import tempfile
 import time
+from pathlib import Path
 
 from cluster_base import ClusterBase, output_of as _run
 from processes import print_message
@@ -106,6 +108,11 @@ class _Machines(ClusterBase):
         active = self.json("quorum", "status")["leader_id"]
         return random.choice([m for m in MACHINES if (m == active) == has_active_controller])
 
+    def demoted_brokers(self):
+        """Returns all brokers that any controller has demoted, even if that has ended."""
+        logs = "".join(path.read_text() for path in Path(self._directory).glob("controller-*.log"))
+        return set(map(int, re.findall(r"of broker (\d+) is demoted", logs)))
+
     def set_link(self, machine, state):
         _run("ip", "-n", self._hub, "link", "set", f"port{machine}", state)
 
@@ -124,7 +131,8 @@ class _Machines(ClusterBase):
 def _under_load(programs_dir, fault, record_size=100):
     """Calls `fault` with a new cluster to which a producer sends 300 records a second.
 
-    Returns the result of `fault`, the gaps between acknowledgements, and the number of elections.
+    Returns the result of `fault`, the gaps between acknowledgements, the number of elections, and
+    the brokers that were demoted. The one handover of a demoted leader is not counted as an election.
     Raises an error unless every acknowledged record is in the log exactly once.
     """
     with contextlib.ExitStack() as cleanup:
@@ -136,15 +144,17 @@ def _under_load(programs_dir, fault, record_size=100):
             stdout=subprocess.PIPE, stderr=subprocess.PIPE)
         # The random part spreads the faults over the interval between two heartbeats.
         span(WARM_UP_SECONDS + random.random())
-        epochs = sum(partition["leader_epoch"] for partition in machines.partitions(TOPIC))
+        before = machines.partitions(TOPIC)
         result = fault(machines)
         producer.send_signal(signal.SIGINT)
         output, errors = producer.communicate(timeout=TIMEOUT_SECONDS)
         report = json.loads(output) if output else {}
         if not report.get("verified"):
             raise RuntimeError(f"the producer has not verified its records: {output} {errors}")
-        elections = sum(partition["leader_epoch"] for partition in machines.partitions(TOPIC)) - epochs
-        return result, report["gaps"], elections
+        demoted = machines.demoted_brokers()
+        elections = sum(max(0, now["leader_epoch"] - old["leader_epoch"] - (old["leader"] in demoted))
+                        for old, now in zip(before, machines.partitions(TOPIC)))
+        return result, report["gaps"], elections, demoted
 
 
 def _outage_seconds(programs_dir, has_active_controller, kills):
@@ -161,7 +171,7 @@ def _outage_seconds(programs_dir, has_active_controller, kills):
         machines.set_link(machine, "up")
         return died_at
 
-    died_at, gaps, _ = _under_load(programs_dir, fault)
+    died_at, gaps, *_ = _under_load(programs_dir, fault)
     # The producer sends to each partition every 20 ms, so the gaps of the fault begin around it.
     ends = [(gap["begin_unix_ms"] + gap["ms"]) / 1000 for gap in gaps
             if gap["begin_unix_ms"] / 1000 < died_at + OUTAGE_SECONDS / 2]
@@ -171,11 +181,13 @@ def _outage_seconds(programs_dir, has_active_controller, kills):
 
 
 def _expect_no_election(context, name, fault, **load):
+    """`fault` returns the machine that it has made slow for good, or None. Only that one may be demoted."""
     print_message(f"false-elections: {name}")
-    _, gaps, elections = _under_load(context.versions.directory, fault, **load)
-    context.add_all({"elections": elections,
+    slowed, gaps, elections, demoted = _under_load(context.versions.directory, fault, **load)
+    context.add_all({"elections": elections, "demoted brokers": len(demoted),
                      "longest pause above 200 ms, ms": max((gap["ms"] for gap in gaps), default=0)}, f"{name}: ")
     assert elections == 0, f"{name} has caused {elections} elections"
+    assert demoted <= {slowed}, f"{name} has demoted the brokers {demoted}"
 
 
 def _pause(machines, repeats):
@@ -188,8 +200,10 @@ def _pause(machines, repeats):
 
 
 def _slow_down_link(machines):
-    machines.limit_link(machines.choose(has_active_controller=False))
+    machine = machines.choose(has_active_controller=False)
+    machines.limit_link(machine)
     span(SLOW_LINK_SECONDS)
+    return machine
 
 
 def _overload(machines, seconds):

@@ -174,6 +174,15 @@ std::string Cluster::Alter(const std::string& topic,
   return altered->ok() ? "" : Describe(*altered);
 }
 
+void Cluster::ConfigureLater(const std::string& broker, const std::string& key,
+                             const std::string& value) {
+  v1::AlterConfigsRequest request;
+  request.set_resource(v1::CONFIG_RESOURCE_BROKER);
+  request.set_name(broker);
+  (*request.mutable_set())[key] = value;
+  admin_->AlterBrokerConfigs(request, [](const absl::StatusOr<v1::AlterConfigsResponse>&) {});
+}
+
 void Cluster::AlterLater(const std::string& topic,
                          const std::map<std::string, std::string>& configs) {
   v1::AlterConfigsRequest request;
@@ -433,13 +442,13 @@ void Cluster::Produce(int broker, const std::string& topic, int partition,
              });
 }
 
-bool Cluster::IsFsyncEverywhere(const PartitionId& id) const {
+bool Cluster::MayHavePolicy(const PartitionId& id, v1::FlushPolicy policy) const {
   for (int node = 0; node < plane_.nodes(); ++node) {
     if (!plane_.IsUp(node)) continue;
     const Partition* state = plane_.ImageOf(node).FindPartition(id);
-    if (state != nullptr && state->flush_policy != v1::FLUSH_POLICY_FSYNC) return false;
+    if (state != nullptr && state->flush_policy == policy) return true;
   }
-  return true;
+  return false;
 }
 
 void Cluster::Acknowledged(const std::string& topic, int partition, Offset offset) {
@@ -450,9 +459,10 @@ void Cluster::Acknowledged(const std::string& topic, int partition, Offset offse
     return Break("acknowledged a record in a topic that does not exist");
   const PartitionId id{acknowledged_in_.at(topic), PartitionIndex(partition)};
   size_t synced = 0;
-  if (found != nullptr && IsFsyncEverywhere(id)) {
+  if (found != nullptr && !MayHavePolicy(id, v1::FLUSH_POLICY_REPLICATED)) {
     const size_t replicas = found->partitions[static_cast<size_t>(partition)].ReplicasForMinIsr();
     synced = EffectiveMinInsyncReplicas(found->configs, replicas);
+    if (synced > 2 && MayHavePolicy(id, v1::FLUSH_POLICY_QUORUM)) --synced;
   }
   const std::string broken = invariants_.Acknowledged(id, topic, offset, synced);
   if (!broken.empty()) Break(topic + "-" + std::to_string(partition) + ": " + broken);

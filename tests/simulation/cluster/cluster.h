@@ -69,6 +69,9 @@ class Cluster {
   std::string Alter(const std::string& topic, const std::map<std::string, std::string>& configs);
   // Does not wait for the result.
   void AlterLater(const std::string& topic, const std::map<std::string, std::string>& configs);
+  // Sets a setting of a broker, or of the cluster if `broker` is empty. Does not wait for the
+  // result.
+  void ConfigureLater(const std::string& broker, const std::string& key, const std::string& value);
   // Returns "" or the reason for a failure. The reassignment itself may take longer.
   std::string Reassign(const v1::ReassignPartitionsRequest& request);
   // Does not wait for the answer.
@@ -148,8 +151,8 @@ class Cluster {
   void CheckInvariants();
   const MetadataImage* ActiveImage() const;
   std::string WaitUntilLed(const std::string& topic, int partitions);
-  // Returns true if no node has seen another flush policy.
-  bool IsFsyncEverywhere(const PartitionId& id) const;
+  // Returns true if any node believes that the partition has this flush policy.
+  bool MayHavePolicy(const PartitionId& id, v1::FlushPolicy policy) const;
   // Returns the topic from the metadata of any node, or nullptr.
   const Topic* FindTopic(const std::string& topic) const;
 

@@ -1,6 +1,7 @@
 #include "tests/simulation/cluster/lasting_fault.h"
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <iterator>
@@ -97,6 +98,11 @@ void LastingFault::BreakNode(const std::string& topic, const std::vector<std::st
   if (is_broker) {
     faults.emplace_back("cannot write", [&] { plane_.DiskOf(node_, disk).FailAppendsTo(".log"); });
     faults.emplace_back("has a full disk", [&] { plane_.DiskOf(node_, disk).SetCapacity(0); });
+  }
+  if (is_broker && cluster_.StateOf(topic, 0)->flush_policy != v1::FLUSH_POLICY_REPLICATED) {
+    faults.emplace_back("has a slow disk", [&] {
+      plane_.DisksOf(node_)[static_cast<size_t>(disk)].slowness = Duration::Seconds(1);
+    });
   }
   const auto& [name, inject] = faults[random_.Below(faults.size())];
   name_ += name;

@@ -51,6 +51,7 @@ void MetadataCoverage::Compare(const Topic& topic, const Partition& before,
   }
   if (after.leader_epoch == before.leader_epoch || after.leader == kNoBroker) return;
   coverage_.Count("leaders elected");
+  if (before.HasSyncQuorum()) coverage_.Count("leaders elected under a sync quorum");
   if (after.leader != before.leader && after.isr == before.isr && before.leader != kNoBroker &&
       after.leader == after.replicas.front().broker) {
     coverage_.Count("leaderships moved back");
@@ -64,6 +65,8 @@ void MetadataCoverage::Compare(const Broker& before, const Broker& after) {
   if (after.epoch != before.epoch) coverage_.Count("brokers registered again");
   if (after.fenced && !before.fenced) coverage_.Count("brokers fenced");
   if (!after.fenced && before.fenced) coverage_.Count("brokers unfenced");
+  if (after.HasDemotedDirectory() && !before.HasDemotedDirectory())
+    coverage_.Count("brokers demoted");
   if (after.stopping && !before.stopping) coverage_.Count("controlled shutdowns");
 }
 

@@ -4,6 +4,10 @@
 #include <limits>
 #include <utility>
 
+#include "common/base/types/ids.h"
+#include "common/data/config/demotion_config.h"
+#include "common/data/metadata/demotion.h"
+
 namespace conclave::cluster_sim {
 
 using control_sim::ControlPlane;
@@ -64,6 +68,52 @@ void Nemesis::DamageJournals() {
 
 void Nemesis::EndLeases() {
   AddFault(0.3, 15, [this] { CutOffQuorumAndBroker(); });
+}
+
+void Nemesis::UseSyncQuorum() {
+  // The cluster refuses this until it has the feature level.
+  const auto set_policy = [this](const char* policy) {
+    cluster_.ConfigureLater("", "log.flush.policy", policy);
+  };
+  set_policy("quorum");
+  AddFault(0.5, 5, [this, set_policy] { set_policy(random().Chance(0.25) ? "fsync" : "quorum"); });
+  AddFault(1, 2, [this] { plane_.HangDisk(AnyBroker(), Ms(300), /*disk=*/0); });
+  AddFault(1, 15, [this] { CutPowerDuringStall(); });
+  Later(Duration::Seconds(3), [this] { CutPowerDuringStall(); });
+}
+
+void Nemesis::CutPowerDuringStall() {
+  const int stalled = AnyBroker();
+  const int leaving = random().Chance(0.5) ? AnyBrokerBut(stalled) : -1;
+  for (int disk = 0; disk < plane_.options().directories; ++disk)
+    plane_.HangDisk(stalled, Duration::Seconds(2), disk);
+  After(Ms(700), [this, leaving] {
+    if (leaving >= 0 && plane_.IsUp(leaving)) plane_.Kill(leaving);
+  });
+  After(Ms(random().Between(800, 2'000)), [this, stalled] {
+    coverage_.Count("power cuts during stalls");
+    for (int node = ControlPlane::kControllers; node < plane_.nodes(); ++node) {
+      plane_.Crash(node);
+      RestartLater(node, Ms(node == stalled ? 100 : 14'000));
+    }
+  });
+}
+
+void Nemesis::DemoteBrokers() {
+  AddFault(1, 6, [this] {
+    cluster_.ConfigureLater(std::to_string(AnyBroker()), kBrokerDemoted, "true");
+  });
+  EndDemotions();
+}
+
+// This goes on after the faults, because a request may have waited for a controller.
+void Nemesis::EndDemotions() {
+  cluster_.executor().PostAfter(Duration::Seconds(8), [this] { EndDemotions(); });
+  if (plane_.Active() < 0) return;
+  for (int node = ControlPlane::kControllers; node < plane_.nodes(); ++node) {
+    if (IsDemotedByOperator(plane_.ImageOf(plane_.Active()), BrokerId(node)))
+      cluster_.ConfigureLater(std::to_string(node), kBrokerDemoted, "false");
+  }
 }
 
 void Nemesis::End() {

@@ -33,6 +33,10 @@ class Nemesis : public FaultSchedule {
   void DamageJournals();
   // Adds an outage after which brokers start their coordinators again in the same leader epoch.
   void EndLeases();
+  // Switches the cluster to flush.policy=quorum, and adds the faults that endanger it most.
+  void UseSyncQuorum();
+  // Adds an operator who demotes brokers for some time.
+  void DemoteBrokers();
   // Names another topic that acknowledges unsynced records if the first one does.
   void AddTopic(const std::string& topic) { topics_.push_back(topic); }
 
@@ -92,6 +96,10 @@ class Nemesis : public FaultSchedule {
   // Changes a byte on the disk, in a closed segment of a leader, and reads the segment.
   void FlipBits();
   void ChangeFlushPolicy();
+  // A disk stalls, another broker may leave the ISR, and all brokers lose power. The stalled one
+  // returns first.
+  void CutPowerDuringStall();
+  void EndDemotions();
 
   Cluster& cluster_;
   control_sim::ControlPlane& plane_;

@@ -89,6 +89,8 @@ class Run : private control_sim::ControlPlane::Observer {
       Nemesis nemesis(cluster_, random_.Fork("nemesis"), result_.coverage, kTopic, clients_,
                       group_.get(), swarm_.acknowledges_unsynced);
       if (swarm_.damages_journals) nemesis.DamageJournals();
+      if (swarm_.uses_sync_quorum) nemesis.UseSyncQuorum();
+      if (swarm_.demotes) nemesis.DemoteBrokers();
       if (swarm_.has_transactions) {
         nemesis.EndLeases();
         nemesis.AddTopic(TransactionContext::kTopic);

@@ -98,6 +98,13 @@ void DrawBalance(Random random, Swarm& swarm) {
                            .gone_time = Millis(random.Between(1'500, 8'000))};
 }
 
+void DrawSlowMachines(Random random, Swarm& swarm) {
+  swarm.uses_sync_quorum = random.Chance(0.3) && !swarm.acknowledges_unsynced;
+  swarm.demotes = random.Chance(0.2);
+  // The cluster must be whole soon after the last fault.
+  swarm.cluster.demotion.recovery_time = Duration::Seconds(5);
+}
+
 }  // namespace
 
 Swarm Swarm::Draw(Random random, bool may_have_bucket) {
@@ -155,6 +162,7 @@ Swarm Swarm::Draw(Random random, bool may_have_bucket) {
   DrawPowerLoss(random.Fork("power loss"), swarm);
   DrawShards(random.Fork("shards"), swarm);
   DrawUpgrade(random.Fork("upgrade"), swarm);
+  DrawSlowMachines(random.Fork("slow machines"), swarm);
   swarm.has_lasting_fault = random.Fork("lasting fault").Chance(0.4);
   swarm.cluster.has_kafka_listeners = random.Fork("kafka").Chance(0.35);
   swarm.migrates_group =
@@ -182,9 +190,10 @@ std::map<std::string, bool> Swarm::Features() const {
       {"compaction", !changelog_settings.empty()},
       {"damaged_journals", damages_journals},
       {"deleted_records", between_removals.has_value()},
+      {"demotions", demotes},
       {"directories", cluster.directories > 1},
       {"disk_reserve", cluster.free_bytes_min > 0},
-      {"fsync", !acknowledges_unsynced},
+      {"fsync", !acknowledges_unsynced && !uses_sync_quorum},
       {"group", group_members > 0},
       {"journal", cluster.journal_file_bytes > 0},
       {"kafka", cluster.has_kafka_listeners},
@@ -204,6 +213,7 @@ std::map<std::string, bool> Swarm::Features() const {
       {"retention", retention},
       {"settings", changes_settings},
       {"shards", cluster.max_shards > 1},
+      {"sync_quorum", uses_sync_quorum},
       {"topic_changes", admin},
       {"transactions", has_transactions},
       {"two_replicas", replicas == 2},

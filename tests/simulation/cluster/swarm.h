@@ -35,6 +35,10 @@ struct Swarm {
   // Whether the topic has flush.policy=replicated. Fewer nodes than the minimum ISR then lose power
   // at once, and the policy changes from time to time.
   bool acknowledges_unsynced = false;
+  // Whether the cluster has log.flush.policy=quorum. Disks then stall before power losses.
+  bool uses_sync_quorum = false;
+  // Whether an operator demotes brokers.
+  bool demotes = false;
   // Whether the journal of a broker is damaged in a power loss of all brokers. The election then
   // waits for longer than all faults last.
   bool damages_journals = false;

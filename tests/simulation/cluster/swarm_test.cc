@@ -20,6 +20,8 @@ std::map<FeaturePair, std::string> PairsThatNeverMeet() {
   const std::string only_copy = "the fault may destroy the only copy of an acknowledged record";
   return {
       {{"fsync", "unsynced"}, opposites},
+      {{"fsync", "sync_quorum"}, opposites},
+      {{"sync_quorum", "unsynced"}, opposites},
       {{"journal", "no_journal"}, opposites},
       {{"one_shard", "shards"}, opposites},
       {{"directories", "one_shard"}, "each directory has its own shards"},

@@ -51,6 +51,7 @@ ControllerConfig ConfigOfController(int node, const ControlPlane::Options& optio
   config.leader_balance_interval = options.leader_balance_interval;
   config.balance = options.balance;
   config.power_loss_election_wait = options.power_loss_election_wait;
+  config.demotion = options.demotion;
   config.data_dir = kDataDir;
   config.snapshot_bytes = options.snapshot_bytes;
   config.retained_entries = options.retained_entries;

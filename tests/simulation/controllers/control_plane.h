@@ -17,6 +17,7 @@
 #include "common/base/fs/sim_file_system.h"
 #include "common/base/random/random.h"
 #include "common/data/config/balance_config.h"
+#include "common/data/config/demotion_config.h"
 #include "common/data/feature/release.h"
 #include "common/data/metadata/image.h"
 #include "common/network/bucket/testing/sim_bucket.h"
@@ -75,6 +76,7 @@ class ControlPlane {
     // Zero means never.
     Duration leader_balance_interval{};
     Duration power_loss_election_wait = Duration::Seconds(30);
+    DemotionConfig demotion = {};
     // How much of their logs brokers keep in memory. The default is small, so that they also read
     // from disks.
     size_t tail_bytes = 512;

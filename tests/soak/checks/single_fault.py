@@ -12,13 +12,6 @@ SLOW_S = 5
 # A cluster can work at first, and stop when a session or a lease ends.
 _STEADY_S = 12
 
-# These known faults of Conclave do not fail the soak. A key has the fault and the role of its node.
-# Remove an entry together with its cause.
-EXPECTED_FAILURES = {
-    ("slow_disk", "broker"): "a broker with a slow disk stays a leader and in sync, and health does not name it",
-    ("slow_link", "broker"): "a broker with a slow link stays a leader and in sync, and health does not name it",
-}
-
 # Each field describes what is wrong at one moment, or is None.
 Observation = collections.namedtuple("Observation", "stall wrong_health")
 
@@ -28,7 +21,6 @@ class SingleFaultCheck:
 
     def __init__(self, journal, kind, node):
         self._journal, self._subject = journal, f"the fault '{kind}' of {node}"
-        self._known_cause = EXPECTED_FAILURES.get((kind, node.role))
         self._begin = journal.now()
         # The seconds after the begin at which each kind of failure was last seen.
         self._last_seen = {"no progress": 0, "wrong health": 0}
@@ -52,9 +44,6 @@ class SingleFaultCheck:
     def _report(self, kind, age, text):
         if age <= LIMIT_S:
             self._journal.note(text)
-        elif self._known_cause:
-            self._journal.count(f"expected failures, because {self._known_cause}")
-            self._journal.note(f"Expected failure, {kind}: {text}", show=True)
         else:
             self._journal.fail(kind, text)
 

@@ -103,6 +103,9 @@ class Cluster(ClusterBase):
         """Versions before 0.4.0 lack the option."""
         return "--share-group" in self.must("consume", "--help")
 
+    def supports_demotion(self):
+        return "demote" in self.must("broker", "--help")
+
     def supports_bucket(self):
         """Versions before 0.3.0 lack the command, and refuse its settings."""
         return bool(re.search(r"(?m)^ +bucket ", run(self.conclave, "--help")))

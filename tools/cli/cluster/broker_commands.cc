@@ -50,6 +50,7 @@ Json BrokerJson(const v1::BrokerDescription& broker) {
   return {{"id", broker.broker_id()},
           {"endpoint", broker.endpoint()},
           {"state", LifecycleName(broker.state())},
+          {"demoted", broker.is_demoted()},
           {"decommissioned", broker.is_decommissioned()},
           {"rack", broker.rack().empty() ? Json() : Json(broker.rack())},
           {"broker_epoch", broker.broker_epoch()},
@@ -62,11 +63,12 @@ void PrintBrokerTable(const std::vector<v1::BrokerDescription>& brokers) {
   std::vector<std::vector<std::string>> rows;
   for (const v1::BrokerDescription& b : brokers) {
     const std::vector<std::string> further = FurtherListenerTexts(b);
-    rows.push_back(
-        {std::to_string(b.broker_id()), b.endpoint(),
-         absl::StrCat(LifecycleName(b.state()), b.is_decommissioned() ? ",emptying" : ""),
-         std::to_string(b.broker_epoch()), std::to_string(b.leads()), std::to_string(b.replicas()),
-         b.rack().empty() ? "-" : b.rack(), further.empty() ? "-" : absl::StrJoin(further, ",")});
+    rows.push_back({std::to_string(b.broker_id()), b.endpoint(),
+                    absl::StrCat(LifecycleName(b.state()), b.is_decommissioned() ? ",emptying" : "",
+                                 b.is_demoted() ? ",demoted" : ""),
+                    std::to_string(b.broker_epoch()), std::to_string(b.leads()),
+                    std::to_string(b.replicas()), b.rack().empty() ? "-" : b.rack(),
+                    further.empty() ? "-" : absl::StrJoin(further, ",")});
   }
   PrintTable(
       {"BROKER", "ENDPOINT", "STATE", "EPOCH", "LEADS", "REPLICAS", "RACK", "FURTHER LISTENERS"},
@@ -225,7 +227,8 @@ int Unregister(const Globals& globals, int32_t broker) {
 
 void AddBrokerCommands(Command& app, const Globals& globals, Run& run) {
   Command* broker = app.AddGroup(
-      "broker", "List or describe brokers, check whether one can be stopped, or remove one");
+      "broker",
+      "List or describe brokers, check whether one can be stopped, or demote or remove one");
   Command* list = broker->AddCommand(
       "list",
       "List all brokers with their advertised addresses, their state, their rack, and the "
@@ -250,6 +253,7 @@ void AddBrokerCommands(Command& app, const Globals& globals, Run& run) {
     };
   });
   AddSafeToStopCommand(*broker, NodeRole::kBroker, globals, run);
+  AddDemoteCommand(*broker, globals, run);
   AddDecommissionCommand(*broker, globals, run);
   AddStrayCommands(*broker, globals, run);
   Command* unregister = broker->AddCommand(

@@ -35,6 +35,9 @@ Command* AddLocalCommand(Command& cluster, const char* name, const char* help, s
 // Adds 'safe-to-stop' to the group `broker` or `quorum`, for the nodes with this role.
 void AddSafeToStopCommand(Command& group, NodeRole role, const Globals& globals, Run& run);
 
+// Adds 'demote' to the group `broker`.
+void AddDemoteCommand(Command& broker, const Globals& globals, Run& run);
+
 }  // namespace conclave::tools
 
 #endif  // CONCLAVE_TOOLS_CLI_CLUSTER_COMMANDS_H_

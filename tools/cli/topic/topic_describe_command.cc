@@ -62,8 +62,9 @@ Json ToJson(const v1::PartitionDescription& partition) {
       {"replicas", replicas},
       {"isr", ToJson(partition.isr())},
       {"elr", ToJson(partition.elr())},
-      {"flush_policy",
-       partition.flush_policy() == v1::FLUSH_POLICY_REPLICATED ? "replicated" : "fsync"},
+      {"flush_policy", partition.flush_policy() == v1::FLUSH_POLICY_REPLICATED ? "replicated"
+                       : partition.flush_policy() == v1::FLUSH_POLICY_QUORUM   ? "quorum"
+                                                                               : "fsync"},
       {"log_start_offset", offset(partition.has_log_start_offset(), partition.log_start_offset())},
       {"high_watermark", offset(partition.has_high_watermark(), partition.high_watermark())},
       {"log_end_offset", offset(partition.has_log_end_offset(), partition.log_end_offset())}};

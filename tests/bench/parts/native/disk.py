@@ -58,8 +58,7 @@ def slow_disk(context):
                     1000, "--records", context.amount(15000, 3000), "--warm-up",
                     context.amount(15000, 3000), "--no-verify")["ack_us"]
             context.add(f"conclave.ack_slow_{partitions}_p50_us", output["p50"])
-            context.add(f"conclave.ack_slow_{partitions}_p99_times",
-                        output["p99"] / max(6 * median, 2 * p99))
+            context.add(f"conclave.ack_slow_{partitions}_p99_syncs", output["p99"] / median)
 
 
 def catch_up(context):

@@ -1,0 +1,42 @@
+#ifndef CONCLAVE_CONTROLLER_CORE_BASE_PEER_DELAYS_H_
+#define CONCLAVE_CONTROLLER_CORE_BASE_PEER_DELAYS_H_
+#include <map>
+#include <optional>
+
+#include "common/base/types/ids.h"
+#include "common/base/types/time.h"
+
+namespace conclave::controller {
+
+// Holds the latest values of one kind of delay for all directories, and finds out what is normal.
+// Not thread-safe.
+class PeerDelays {
+ public:
+  // The work in one second that may explain a delay; see v1::DelayReport.
+  struct Load {
+    double client_bytes = 0;
+    double synced_bytes = 0;
+    double file_reads = 0;
+  };
+  struct Sample {
+    BrokerId broker;
+    Duration delay;
+    Load load;
+    MonotonicTime at;
+  };
+
+  void Set(DirectoryId directory, const Sample& sample) { samples_[directory] = sample; }
+
+  // Returns the median delay of the other brokers, or the greater one of the two in the middle.
+  // Each broker counts with its slowest directory, because all may have two kinds of disks. Old
+  // samples and those with much less load do not count. Returns nullopt if nothing is left to
+  // compare with.
+  std::optional<Duration> NormalFor(const Sample& sample) const;
+
+ private:
+  std::map<DirectoryId, Sample> samples_;
+};
+
+}  // namespace conclave::controller
+
+#endif  // CONCLAVE_CONTROLLER_CORE_BASE_PEER_DELAYS_H_

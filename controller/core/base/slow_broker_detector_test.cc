@@ -1,0 +1,96 @@
+#include "controller/core/base/slow_broker_detector.h"
+
+#include <gtest/gtest.h>
+
+#include <cstdint>
+
+#include "common/data/feature/release.h"
+
+namespace conclave::controller {
+namespace {
+
+class SlowBrokerDetectorTest : public testing::Test {
+ protected:
+  SlowBrokerDetectorTest() {
+    v1::MetadataBatch batch;
+    auto& level = *batch.add_records()->mutable_feature_level();
+    level.set_feature_level(kDemotionLevel);
+    level.set_required_level(kDemotionLevel);
+    for (int id = 0; id < kCount; ++id) {
+      const Broker broker{BrokerId(id),   IncarnationId::FromRandom(1, 1),
+                          BrokerEpoch(1), "host:1",
+                          {{DiskOf(id)}}, ""};
+      *batch.add_records()->mutable_register_broker() = ToRegistration(broker);
+      auto& change = *batch.add_records()->mutable_broker_change();
+      change.set_broker_id(id);
+      change.set_broker_epoch(1);
+      change.set_fenced(false);
+      reports_[id].add_shards()->set_directory_id(DiskOf(id).ToBytes());
+      reports_[id].mutable_shards(0)->set_sync_ms(1);
+    }
+    EXPECT_EQ(image_.Apply({LogIndex(1), Term(1)}, batch), absl::OkStatus());
+  }
+  static DirectoryId DiskOf(int broker) {
+    return DirectoryId::FromRandom(7, static_cast<uint64_t>(broker) + 1);
+  }
+
+  // Returns the ids of the brokers that are demoted after this time.
+  std::string After(int seconds) {
+    for (; seconds > 0; --seconds) {
+      now_ = now_ + Duration::Seconds(1);
+      for (const auto& [id, broker] : image_.brokers())
+        detector_.Observe(image_, broker, reports_[id.value()], now_);
+    }
+    std::string demoted;
+    for (int id = 0; id < kCount; ++id)
+      demoted += detector_.VerdictOn(DiskOf(id)).is_demoted ? std::to_string(id) : "";
+    return demoted;
+  }
+  void AddFollower(int leader, int follower, uint32_t ms) {
+    auto& added = *reports_[leader].add_followers();
+    added.set_directory_id(DiskOf(follower).ToBytes());
+    added.set_acknowledgement_ms(ms);
+  }
+
+  static constexpr int kCount = 5;
+  MetadataImage image_;
+  v1::DelayReport reports_[kCount];
+  MonotonicTime now_;
+  SlowBrokerDetector detector_;
+};
+
+TEST_F(SlowBrokerDetectorTest, ARelapseDoublesTheRecoveryTime) {
+  for (const int recovery : {60, 120, 240}) {
+    reports_[2].mutable_shards(0)->set_sync_ms(80);
+    EXPECT_EQ(After(5), "");
+    EXPECT_EQ(After(1), "2");
+    reports_[2].mutable_shards(0)->set_sync_ms(1);
+    EXPECT_EQ(After(recovery), "2");
+    EXPECT_EQ(After(1), "");
+  }
+}
+
+TEST_F(SlowBrokerDetectorTest, DemotesOnlyOneOfTwoSlowBrokers) {
+  for (const int id : {2, 3}) reports_[id].set_response_ms(300);
+  EXPECT_EQ(After(20), "2");
+  EXPECT_NE(detector_.VerdictOn(DiskOf(3)).evidence, "");
+  detector_.SetConfig({.min_delay = Duration()});
+  EXPECT_EQ(After(1), "");
+}
+
+TEST_F(SlowBrokerDetectorTest, SparesTheBusiestBroker) {
+  reports_[2].set_response_ms(300);
+  reports_[2].mutable_shards(0)->set_client_bytes(50 << 20);
+  EXPECT_EQ(After(20), "");
+}
+
+TEST_F(SlowBrokerDetectorTest, ASlowLeaderCannotBlameItsFollowers) {
+  for (const int follower : {1, 2}) AddFollower(0, follower, 300);
+  EXPECT_EQ(After(20), "");
+  AddFollower(1, 0, 300);
+  AddFollower(1, 2, 2);
+  EXPECT_EQ(After(20), "0");
+}
+
+}  // namespace
+}  // namespace conclave::controller
