@@ -21,9 +21,12 @@ constexpr Duration kLongestRestartTime = Duration::Seconds(330);
 // the youngest.
 std::pair<int, SessionId> DoubtAbout(SessionId id, const SessionTable::Session& session,
                                      MemberKey failed_by) {
-  if (session.member.key == failed_by) return {3, {}};
-  if (session.releases > 0) return {2, {}};
-  return session.follows_failure ? std::pair(1, id) : std::pair(0, SessionId());
+  if (session.member.key == failed_by) return {6, {}};
+  if (session.releases > kReleasesBeforePause) return {5, {}};
+  // A sound member also releases some records, because they are bad.
+  if (session.has_accepted) return {session.releases == 0 ? 0 : 2, {}};
+  if (session.releases > 0) return {4, {}};
+  return session.follows_failure ? std::pair(3, id) : std::pair(1, SessionId());
 }
 
 }  // namespace
@@ -55,7 +58,7 @@ void SessionTable::Acknowledged(SessionId id, const Acknowledgement& acknowledge
   Session& session = sessions_.at(id);
   if (acknowledgement.type == kAccept) {
     session.releases = 0;
-    session.follows_failure = false;
+    session.has_accepted = true;
     session.healthy_until = now + kHealthyTime;
     session.paused_until = now;
   } else if (acknowledgement.type == kRelease) {
@@ -65,6 +68,10 @@ void SessionTable::Acknowledged(SessionId id, const Acknowledgement& acknowledge
       session.paused_until = now + kBrokenMemberPause;
   } else if (acknowledgement.type == kReturn && acknowledgement.delay) {
     session.no_suspects_until = now + *acknowledgement.delay;
+  } else if (acknowledgement.type == kRenew && session.member.is_worker &&
+             acknowledgement.offsets == session.suspect) {
+    // The worker knows of the suspect, and asks for records only if it can run them.
+    session.suspect = {};
   }
 }
 

@@ -28,9 +28,9 @@ class SessionTable {
     int64_t releases = 0;
     // The member counts as healthy until this time, because it has just accepted a record.
     MonotonicTime healthy_until = {};
-    // True if the member may be a restart of one that has failed, and has not accepted a record
-    // yet.
+    // True if the member may be a restart of one that has failed.
     bool follows_failure = false;
+    bool has_accepted = false;
     // After this time, no record waits for the member, because it may be frozen.
     MonotonicTime active_until = MonotonicTime::Never();
     MonotonicTime paused_until = {};

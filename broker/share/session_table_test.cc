@@ -46,5 +46,17 @@ TEST_F(SessionTableTest, PausesAFailingMemberOnlyWhileAnotherSucceeds) {
   EXPECT_EQ(table_.Find(SessionId(2))->paused_until, AtMs(1000).mono);
 }
 
+TEST_F(SessionTableTest, ALastAttemptGoesToAMemberThatHasShownThatItWorks) {
+  table_.Acknowledged(SessionId(3), {Offsets(0, 1), kAccept}, {});
+  EXPECT_FALSE(MayGetLast(4, 0));
+  for (const uint64_t id : {3, 4})
+    table_.Acknowledged(SessionId(id), {Offsets(1, 2), kRelease}, {});
+  EXPECT_FALSE(MayGetLast(4, 0));
+  table_.Remove(SessionId(4), /*has_crashed=*/false, {});
+  table_.Add(SessionId(5), {{MemberKey(5)}, {}}, {});
+  EXPECT_FALSE(MayGetLast(5, 0));
+  EXPECT_TRUE(MayGetLast(3, 0));
+}
+
 }  // namespace
 }  // namespace conclave::share

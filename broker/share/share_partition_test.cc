@@ -263,5 +263,15 @@ TEST_F(SharePartitionTest, StoresTheLeaderEpochOfAnEndThatHadNone) {
   EXPECT_EQ(progress_.end.epoch, LeaderEpoch(7));
 }
 
+TEST_F(SharePartitionTest, AWorkerThatContinuesAJobAfterItsLockExpiredGetsFurtherRecords) {
+  has_workers_ = true;
+  Lead({}, 3);
+  Get(1, 1);
+  now_ = AtMs(30'000);
+  EXPECT_EQ(Get(1, 9), "0-0x1");
+  Confirm(1, 0, 1, kRenew);
+  EXPECT_EQ(Get(1, 9), "1-2x1");
+}
+
 }  // namespace
 }  // namespace conclave::share

@@ -22,6 +22,13 @@ namespace conclave::client {
 // Identifies a job within its ShareConsumer.
 using JobId = StrongInt<struct JobIdTag, int64_t>;
 
+// The state of a lock, which a job's handler and its ShareConsumer share.
+struct LockState {
+  std::atomic<bool> is_lost = false;
+  // True if Job::IsLockLost() has returned true.
+  std::atomic<bool> is_loss_reported = false;
+};
+
 // One delivery of a record to a member of a share group.
 struct Job {
   JobId id = {};
@@ -34,11 +41,16 @@ struct Job {
   BrokerId leader = kNoBroker;
   // True if a worker has crashed while it held this record. No other job runs at the same time.
   bool runs_alone = false;
-  std::shared_ptr<std::atomic<bool>> lock_is_lost = nullptr;
+  std::shared_ptr<LockState> lock = nullptr;
 
   // Returns true if the leader has refused to renew the lock, or has not renewed it in time.
-  // Another worker may then run the job, so a long job should stop. Thread-safe.
-  bool IsLockLost() const { return lock_is_lost != nullptr && *lock_is_lost; }
+  // Another worker may then run the job, so a long job should stop. Once this has returned true,
+  // the job is delivered again, whatever its handler returns. Thread-safe.
+  bool IsLockLost() const {
+    if (lock == nullptr) return false;
+    if (lock->is_lost) lock->is_loss_reported = true;
+    return lock->is_loss_reported;
+  }
 };
 
 // Returns a text such as "offset 7 of orders-3".

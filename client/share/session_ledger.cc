@@ -54,6 +54,9 @@ void SessionLedger::Acknowledge(JobId id, JobOutcome outcome, MonotonicTime dead
   lock.outcome = outcome;
   lock.deadline = deadline;
   lock.done = std::move(done);
+  // The handler may have stopped early, and the leader would still apply a late accept.
+  if (lock.state->is_loss_reported && outcome.type() != v1::ACKNOWLEDGE_TYPE_RETURN)
+    return Complete(id, LockLost());
   unsent_.insert(id);
 }
 
@@ -193,7 +196,7 @@ void SessionLedger::AddJob(const PartitionKey& partition, v1::Record record,
                           range.delivery_count(),
                           leader_,
                           range.is_suspect(),
-                          lock.is_lost});
+                          lock.state});
   locks_.emplace(id, std::move(lock));
 }
 
@@ -220,7 +223,7 @@ void SessionLedger::ApplyRenewal(Lock& lock, const absl::Status& result, Monoton
       std::min(lock.renew_at, now + (result.ok() ? renewal_interval_ : kPartitionPause));
   if (result.ok()) lock.expires_at = now + renewal_interval_ * 3;
   if (ErrorCodeOf(result) == v1::INVALID_RECORD_STATE) lock.expires_at = now;
-  *lock.is_lost = now >= lock.expires_at;
+  lock.state->is_lost = now >= lock.expires_at;
   if (result.ok() || IsRetriable(result) || lock.outcome || !Reads(lock.record.first)) return;
   // The lock may still exist, because the group may only forbid renewals.
   lock.renew_at = MonotonicTime::Never();
@@ -246,7 +249,7 @@ void SessionLedger::Tick(MonotonicTime now) {
   for (auto next = locks_.begin(); next != locks_.end();) {
     auto& [id, lock] = *next++;
     const bool needs_result = lock.outcome || lock.done;
-    if (now >= lock.expires_at) *lock.is_lost = true;
+    if (now >= lock.expires_at) lock.state->is_lost = true;
     if (needs_result && !lock.is_sent) unsent_.insert(id);
     if (!needs_result && lock.renew_at <= now) {
       lock.renew_at = now + renewal_interval_;
@@ -291,7 +294,7 @@ void SessionLedger::Complete(JobId id, absl::Status status) {
                        "the stream broke or the leader changed, so it is unknown whether the "
                        "acknowledgement is stored");
   }
-  *lock.is_lost = !status.ok();
+  lock.state->is_lost = !status.ok();
   if (lock.done) output_.results.emplace_back(std::move(lock.done), std::move(status));
   if (IsCurrent(id)) current_.erase(lock.record);
   unsent_.erase(id);

@@ -83,7 +83,7 @@ class SessionLedger {
     MonotonicTime expires_at;
     int64_t timestamp_ms = 0;
     // See Job::IsLockLost().
-    std::shared_ptr<std::atomic<bool>> is_lost = std::make_shared<std::atomic<bool>>();
+    std::shared_ptr<LockState> state = std::make_shared<LockState>();
     // This field and the following fields describe the acknowledgement, if the application has made
     // one. `done` without `outcome` belongs to AnnounceAlone().
     std::optional<JobOutcome> outcome = {};

@@ -106,7 +106,6 @@ TEST_F(SessionLedgerTest, ItsLocksAndAcknowledgementsMoveToTheNextLeader) {
 TEST_F(SessionLedgerTest, AJobLearnsThatItsLockIsLost) {
   EXPECT_FALSE(output_.jobs[0].IsLockLost());
   ledger_.Tick(now_ + Duration::Seconds(3));
-  EXPECT_TRUE(output_.jobs[0].IsLockLost());
   const auto sent = ledger_.TakeRequest(0, now_).value().acknowledgements();
   Answer(sent.at(0), v1::NONE);
   Answer(sent.at(1), v1::INVALID_RECORD_STATE);
@@ -121,6 +120,15 @@ TEST_F(SessionLedgerTest, RenewsLocksAndFailsOverdueAcknowledgements) {
   const auto range = ledger_.TakeRequest(0, now_).value().acknowledgements(0).ranges(0);
   EXPECT_EQ(range.type(), v1::ACKNOWLEDGE_TYPE_RENEW);
   EXPECT_EQ(range.records().first_offset(), 11);
+}
+
+TEST_F(SessionLedgerTest, DoesNotAcceptAJobWhoseHandlerHasSeenALostLock) {
+  ledger_.Tick(now_ + Duration::Seconds(3));
+  EXPECT_TRUE(output_.jobs[0].IsLockLost());
+  Answer(ledger_.TakeRequest(0, now_).value().acknowledgements(0), v1::NONE);
+  Accept(1);
+  EXPECT_EQ(Results(), std::vector{v1::INVALID_RECORD_STATE});
+  EXPECT_FALSE(ledger_.TakeRequest(0, now_));
 }
 
 }  // namespace

@@ -119,6 +119,15 @@ class QueuesTest(unittest.TestCase):
         self.assertIn(self.dead, self.must("apply", "/dev/stdin", stdin=exported))
         wait_until(lambda: self.must("export", "--only", "group") == exported, "the settings are back")
 
+    def test_the_jobs_in_a_topic_that_was_created_again_do_not_count_as_none(self):
+        self.must("queue", "create", self.name)
+        self.must("topic", "delete", self.name)
+        self.must("topic", "create", self.name)
+        self.must("produce", self.name, stdin="a\n")
+        wait_until(lambda: self.cluster.cli("queue", "describe", self.name).returncode == 1, "describe fails")
+        self.must("queue", "create", self.name)
+        self.expect(waiting=1)
+
     def test_a_job_keeps_its_lock_at_a_new_leader(self):
         self.create("a")
         runs, may_end = [], threading.Event()

@@ -79,9 +79,11 @@ v1::HealthFinding GroupIsStuck(const ShareStatus& status) {
         "Repair what makes the jobs fail. To retry them sooner, lower share.retry.backoff.ms of "
         "the group; or raise share.partition.max.unfinished.records");
   } else {
-    finding.set_cause(status.has_members
-                          ? "its workers hang, run very long jobs, or do not read this topic"
-                          : "it has no worker");
+    finding.set_cause(
+        status.has_members
+            ? "its workers hang, run very long jobs, or do not read this topic; or an open "
+              "transaction holds the records back"
+            : "it has no worker");
     finding.set_next_step(
         "Start a worker, or read the logs of the workers. If nobody needs the group, delete it");
   }

@@ -15,7 +15,6 @@
 #include "common/base/executor/future_group.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
-#include "common/data/config/group_config.h"
 #include "common/network/rpc/fetch_payloads.h"
 #include "common/network/rpc/share_methods.h"
 #include "conclave/v1/share.pb.h"
@@ -173,10 +172,7 @@ class ShareSurvey : public std::enable_shared_from_this<ShareSurvey> {
       status.partition.MergeFrom(in_memory_[index]);
       status.partition.clear_error();
     } else {
-      const bool stops_early =
-          bounds.has_last_stable_offset() &&
-          ResolveShareGroupConfig(peers_.image().ConfigsOfGroup(status.group)).read_committed;
-      const Offset end(stops_early ? bounds.last_stable_offset() : bounds.high_watermark());
+      const Offset end(bounds.high_watermark());
       share::Progress valid = *progress;
       if (checked_ends_.contains(index) && checked_ends_[index] == valid.end) {
         const v1::EpochEnd& epoch = epoch_ends_[index];

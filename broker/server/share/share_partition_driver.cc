@@ -148,7 +148,10 @@ void SharePartitionDriver::Inspect(share::ClaimId claim, int max_locks,
   const share::SharePartition::Counts counts = state_->counts();
   description.set_start_offset(state_->start_offset().value());
   description.set_leader_epoch(leadership_->epoch().value());
-  description.set_waiting(counts.waiting);
+  // The records behind an open transaction wait, too.
+  const Offset limit = std::max((*leader)->ReadLimit(config_.read_committed), state_->end_offset());
+  description.set_waiting(counts.waiting +
+                          share::OffsetRange{limit, (*leader)->high_watermark()}.size());
   description.set_locked(counts.locked);
   description.set_delayed(counts.delayed);
   description.set_archiving(counts.archiving);

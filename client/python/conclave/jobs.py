@@ -19,6 +19,7 @@ Outcome = Literal["accept", "release", "reject", "return"]
 class LockTime:
     """The value of time.monotonic() at which the lock of a job ends. Each renewal raises it."""
     end: float = math.inf
+    is_loss_reported: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,8 +35,11 @@ class Job(Record):
     @property
     def lock_is_lost(self) -> bool:
         """True if the leader has refused to renew the lock, or has not renewed it in time. Another
-        worker may then run the job, so a long job should stop."""
-        return time.monotonic() >= self.lock_time.end
+        worker may then run the job, so a long job should stop. Once this has been true, the job is
+        delivered again, however its handler ends."""
+        if time.monotonic() >= self.lock_time.end:
+            self.lock_time.is_loss_reported = True
+        return self.lock_time.is_loss_reported
 
 
 @dataclass(frozen=True, slots=True)

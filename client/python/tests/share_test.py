@@ -51,6 +51,12 @@ class ShareTest(unittest.TestCase):
         self.ledger.tick(30)
         self.assertEqual(self.codes(), [ErrorCode.INVALID_RECORD_STATE, ErrorCode.REQUEST_TIMED_OUT])
 
+    def test_a_job_is_not_accepted_after_its_handler_has_seen_a_lost_lock(self):
+        lock = self.deliver(1)
+        self.assertTrue(lock.job.lock_is_lost)
+        self.ledger.acknowledge(lock, "accept", None, 30)
+        self.assertEqual((self.codes(), self.ledger.take_request(0, 0)), ([ErrorCode.INVALID_RECORD_STATE], None))
+
     def test_no_credit_is_granted_until_the_old_one_has_ended(self):
         self.assertTrue(self.ledger.take_request(None, 0).ends_credit)
         self.assertIsNone(self.ledger.take_request(5, 0))

@@ -79,6 +79,11 @@ int ReportUnknown(const QueueState& queue, const LetterCount& left) {
   if (queue.progress.is_partial())
     return Report(MakeError(v1::LEADER_NOT_AVAILABLE, "the numbers of queue ", name, " lack ",
                             queue.progress.Note()));
+  if (queue.progress.partitions().empty() && queue.group.members().empty())
+    return Report(
+        MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION, "cannot count the jobs of queue ", name,
+                  ", because it has no offsets; its topic may have been deleted or created again. "
+                  "Start a worker, or repeat 'conclave queue create'"));
   if (left.ok()) return kDone;
   return Report(MakeError(ErrorCodeOf(left.status()), "cannot count the dead letters of queue ",
                           name, ": ", left.status().message()));
@@ -106,7 +111,8 @@ std::vector<std::string> QueueRow(const QueueState& queue, const LetterCount& le
   const v1::SharePartitionDescription& sum = queue.progress.sum();
   std::vector<std::string> row = {queue.group.group(), absl::StrCat(queue.group.members_size())};
   for (const int64_t count : {sum.waiting(), sum.locked(), sum.delayed()})
-    row.push_back(absl::StrCat(queue.progress.is_partial() ? ">=" : "", count));
+    row.push_back(
+        absl::StrCat(queue.progress.is_partial() || !queue.progress.lag() ? ">=" : "", count));
   row.push_back(left.ok() ? absl::StrCat(*left) : "-");
   row.push_back(!sum.dead_letter_problem().empty() ? "cannot write dead letters"
                 : queue.settings.ok() && queue.DeadLetterTopic().empty() ? "discards failed jobs"

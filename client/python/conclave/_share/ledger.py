@@ -158,7 +158,8 @@ class Ledger:
     def acknowledge(self, lock: Lock, outcome: Outcome, delay: float | None,
                     deadline: float) -> None:
         lock.outcome, lock.delay, lock.deadline = outcome, delay, deadline
-        if self.holds(lock):
+        # The handler may have stopped early, and the leader would still apply a late accept.
+        if self.holds(lock) and (outcome == "return" or not lock.job.lock_time.is_loss_reported):
             self._unsent[lock.id] = lock
         else:
             self._complete(lock, _lock_lost())
