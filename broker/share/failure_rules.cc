@@ -44,10 +44,15 @@ RecordState AfterAcknowledgement(const ShareConfig& config, const RecordState& l
   if (acknowledgement.type == Acknowledgement::Type::kReturn) return Uncounted(locked);
   if (acknowledgement.type == Acknowledgement::Type::kReject)
     return GivenUp(locked, ArchiveReason::kRejected, acknowledgement.error);
-  if (locked.delivery_count >= config.delivery_limit)
+  // A Kafka consumer has survived this suspect, so the crash that has raised its count was not its
+  // fault.
+  const bool is_excused =
+      locked.runs_alone && locked.worker == kNoMember && locked.delivery_count > 1;
+  const RecordState counted = is_excused ? Uncounted(locked) : locked;
+  if (counted.delivery_count >= config.delivery_limit)
     return GivenUp(locked, ArchiveReason::kDeliveryLimit, acknowledgement.error);
-  const Duration delay = acknowledgement.delay.value_or(RetryDelay(config, locked.delivery_count));
-  return Retry(locked, member, std::min(delay, config.max_retry_delay), now);
+  const Duration delay = acknowledgement.delay.value_or(RetryDelay(config, counted.delivery_count));
+  return Retry(counted, member, std::min(delay, config.max_retry_delay), now);
 }
 
 RecordState AfterLostLock(const ShareConfig& config, const RecordState& locked, MemberInfo member,

@@ -36,5 +36,12 @@ TEST(FailureRulesTest, AReleaseEndsTheSuspicionAndRemembersItsMember) {
             kSeveralMembers);
 }
 
+TEST(FailureRulesTest, ASuspectThatAKafkaConsumerSurvivesGetsAnAttemptBack) {
+  const RecordState locked{.delivery_count = 5, .failures = {.crashes = 1}, .runs_alone = true};
+  EXPECT_EQ(
+      AfterAcknowledgement({}, locked, MemberKey(8), {{}, Acknowledgement::Type::kRelease}, {}),
+      (RecordState{.delivery_count = 4, .failures = {.member = MemberKey(8)}}));
+}
+
 }  // namespace
 }  // namespace conclave::share

@@ -19,14 +19,11 @@ constexpr Duration kLongestRestartTime = Duration::Seconds(330);
 
 // A member with a lower result is less likely to be broken. A broken member that restarts is always
 // the youngest.
-std::pair<int, SessionId> DoubtAbout(SessionId id, const SessionTable::Session& session,
-                                     MemberKey failed_by) {
-  if (session.member.key == failed_by) return {6, {}};
-  if (session.releases > kReleasesBeforePause) return {5, {}};
+std::pair<int, SessionId> DoubtAbout(SessionId id, const SessionTable::Session& session) {
+  if (session.follows_failure && !session.has_accepted) return {5, id};
+  if (session.releases > kReleasesBeforePause) return {4, {}};
   // A sound member also releases some records, because they are bad.
-  if (session.has_accepted) return {session.releases == 0 ? 0 : 2, {}};
-  if (session.releases > 0) return {4, {}};
-  return session.follows_failure ? std::pair(3, id) : std::pair(1, SessionId());
+  return {(session.releases > 0 ? 2 : 0) + (session.has_accepted ? 0 : 1), {}};
 }
 
 }  // namespace
@@ -34,10 +31,12 @@ std::pair<int, SessionId> DoubtAbout(SessionId id, const SessionTable::Session& 
 void SessionTable::Add(SessionId id, Session session, MonotonicTime now) {
   session.follows_failure = now < restart_expected_until_;
   sessions_.emplace(id, session);
+  ranked_at_.reset();
 }
 
 void SessionTable::Remove(SessionId id, bool has_crashed, MonotonicTime now) {
   const auto removed = sessions_.extract(id);
+  ranked_at_.reset();
   if (has_crashed) ExpectMembers(now);
   if (has_crashed || (removed && removed.mapped().releases > 0))
     restart_expected_until_ = now + kLongestRestartTime;
@@ -55,6 +54,7 @@ void SessionTable::ExpectMembers(MonotonicTime now) {
 void SessionTable::Acknowledged(SessionId id, const Acknowledgement& acknowledgement,
                                 MonotonicTime now) {
   using enum Acknowledgement::Type;
+  ranked_at_.reset();
   Session& session = sessions_.at(id);
   if (acknowledgement.type == kAccept) {
     session.releases = 0;
@@ -78,13 +78,33 @@ void SessionTable::Acknowledged(SessionId id, const Acknowledgement& acknowledge
 bool SessionTable::MayGet(SessionId id, const RetryKind& kind, MonotonicTime now) const {
   const Session& session = sessions_.at(id);
   if (kind.is_suspect && now < session.no_suspects_until) return false;
-  if (!kind.failed_by) return true;
+  if (kind.failed_by.value_or(kNoMember) == kNoMember) return true;
   if (kind.failed_by == session.member.key && now < members_expected_until_) return false;
-  const auto doubt = DoubtAbout(id, session, *kind.failed_by);
-  return std::ranges::none_of(sessions_, [&](const auto& other) {
-    return now < other.second.active_until &&
-           DoubtAbout(other.first, other.second, *kind.failed_by) < doubt;
-  });
+  for (const SessionId rival : BestTwo(now)) {
+    const Session& other = sessions_.at(rival);
+    if (other.member.key != kind.failed_by)
+      return session.member.key != kind.failed_by &&
+             DoubtAbout(id, session) <= DoubtAbout(rival, other);
+  }
+  return true;
+}
+
+bool SessionTable::IsFailingWorker(SessionId id) const {
+  const Session& session = sessions_.at(id);
+  return session.member.is_worker && session.releases > kReleasesBeforePause;
+}
+
+const std::vector<SessionId>& SessionTable::BestTwo(MonotonicTime now) const {
+  if (std::exchange(ranked_at_, now) == now) return best_;
+  best_.clear();
+  for (const auto& [id, session] : sessions_) {
+    if (now >= session.active_until) continue;
+    best_.push_back(id);
+    std::ranges::sort(best_, {},
+                      [this](SessionId each) { return DoubtAbout(each, sessions_.at(each)); });
+    if (best_.size() > 2) best_.pop_back();
+  }
+  return best_;
 }
 
 bool SessionTable::HasHealthyMemberExcept(MemberKey member, MonotonicTime now) const {

@@ -4,6 +4,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
+#include <vector>
 
 #include "broker/share/acknowledgement.h"
 #include "broker/share/progress.h"
@@ -49,19 +51,29 @@ class SessionTable {
 
   // In the following methods, the session must be open.
   void SetSuspect(SessionId id, OffsetRange suspect) { sessions_.at(id).suspect = suspect; }
-  void SetActiveUntil(SessionId id, MonotonicTime until) { sessions_.at(id).active_until = until; }
+  void SetActiveUntil(SessionId id, MonotonicTime until) {
+    sessions_.at(id).active_until = until;
+    ranked_at_.reset();
+  }
   // Pauses a member that releases all its records while another member accepts its own.
   void Acknowledged(SessionId id, const Acknowledgement& acknowledgement, MonotonicTime now);
   // Returns true if the session may get a retry. A last attempt goes only to the members that are
   // least likely to be broken.
   bool MayGet(SessionId id, const RetryKind& kind, MonotonicTime now) const;
+  // Returns true if the member is a worker that has released many records in a row.
+  bool IsFailingWorker(SessionId id) const;
 
  private:
+  // Returns the two active sessions that are least likely to be broken, the better one first.
+  const std::vector<SessionId>& BestTwo(MonotonicTime now) const;
   bool HasHealthyMemberExcept(MemberKey member, MonotonicTime now) const;
 
   std::map<SessionId, Session> sessions_;
   MonotonicTime members_expected_until_;
   MonotonicTime restart_expected_until_;
+  // The last result of BestTwo(). One dispatch needs it for each waiting session.
+  mutable std::vector<SessionId> best_;
+  mutable std::optional<MonotonicTime> ranked_at_;
 };
 
 }  // namespace conclave::share

@@ -32,6 +32,7 @@ TEST_F(SessionTableTest, ARestartedMemberGetsALastAttemptOnlyIfTheOthersAreFroze
   table_.Acknowledged(SessionId(4), {Offsets(0, 1), kRelease}, {});
   table_.Remove(SessionId(4), /*has_crashed=*/false, {});
   table_.Add(SessionId(5), {{MemberKey(5)}, {}}, {});
+  table_.Acknowledged(SessionId(3), {Offsets(1, 2), kRelease}, {});
   table_.SetActiveUntil(SessionId(3), AtMs(900'000).mono);
   EXPECT_TRUE(MayGetLast(3, 0));
   EXPECT_FALSE(MayGetLast(5, 899'999));

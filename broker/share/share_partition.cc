@@ -281,6 +281,9 @@ int64_t SharePartition::Allowance(const Fetch& fetch, Now now) const {
 }
 
 RetryFilter SharePartition::RetriesFor(SessionId session, bool suspects, Now now) const {
+  // A failing worker has slowed down, so the retries of bad records would take all its time.
+  if (!suspects && sessions_.IsFailingWorker(session) && end_.offset < readable_.end && !is_full())
+    return [](const RetryKind&) { return false; };
   return [=, this](const RetryKind& kind) {
     return kind.is_suspect == suspects && sessions_.MayGet(session, kind, now.mono);
   };
@@ -360,6 +363,8 @@ void SharePartition::SetUnlocked(OffsetRange offsets, RecordState state) {
   }
   state.is_last_attempt =
       state.stage == Stage::kAvailable && state.delivery_count >= config_.delivery_limit - 1;
+  if (state.is_last_attempt && !records_.HasRoomForKindOf(state))
+    state.failures.member = kSeveralMembers;
   records_.Put(offsets, state);
   DropDeleted(offsets);
 }

@@ -273,5 +273,14 @@ TEST_F(SharePartitionTest, AWorkerThatContinuesAJobAfterItsLockExpiredGetsFurthe
   EXPECT_EQ(Get(1, 9), "1-2x1");
 }
 
+TEST_F(SharePartitionTest, AFailingWorkerGetsNewRecordsBeforeRetries) {
+  has_workers_ = true;
+  Lead({}, 12);
+  Get(1, 11);
+  Confirm(1, 0, 11, kRelease);
+  EXPECT_EQ(Get(1, 1), "11-11x1");
+  EXPECT_EQ(Get(1, 1), "0-0x2");
+}
+
 }  // namespace
 }  // namespace conclave::share

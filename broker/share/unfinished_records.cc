@@ -81,6 +81,11 @@ std::optional<RecordRange> UnfinishedRecords::FindRetry(const RetryFilter& filte
   return range;
 }
 
+bool UnfinishedRecords::HasRoomForKindOf(const RecordState& state) const {
+  constexpr size_t kMaxKinds = 32;
+  return available_.size() < kMaxKinds || available_.contains(KindOf(state));
+}
+
 std::optional<RecordRange> UnfinishedRecords::NextDue() const {
   if (by_deadline_.empty()) return std::nullopt;
   return ranges_.at(by_deadline_.begin()->second);

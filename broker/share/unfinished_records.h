@@ -85,6 +85,9 @@ class UnfinishedRecords {
   int64_t size() const { return size_; }
   int64_t Count(Stage stage) const;
   int64_t CountHeldBy(SessionId session) const;
+  // Returns false if a record in this state would add a RetryKind to too many others. FindRetry()
+  // looks at each kind.
+  bool HasRoomForKindOf(const RecordState& state) const;
 
   // Returns the numbers of the pages that have changed since the last call.
   std::set<int64_t> TakeChangedPages() { return std::exchange(changed_pages_, {}); }

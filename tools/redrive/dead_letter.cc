@@ -1,5 +1,6 @@
 #include "tools/redrive/dead_letter.h"
 
+#include <algorithm>
 #include <cstdint>
 
 #include "absl/strings/numbers.h"
@@ -11,18 +12,26 @@ namespace conclave::tools {
 namespace {
 
 // The record gets a new timestamp, so that retention does not delete it at once.
-client::ProducerRecord CopyFor(const client::TopicPartition& partition, const v1::Record& record) {
+client::ProducerRecord CopyFor(const client::TopicPartition& partition, const v1::Record& record,
+                               bool keeps_all_headers = false) {
   client::ProducerRecord copy;
   copy.topic = partition.topic;
   copy.partition = partition.partition;
   if (record.has_key()) copy.key = record.key();
   if (record.has_value()) copy.value = record.value();
   for (const v1::RecordHeader& header : record.headers()) {
-    if (header.key().starts_with(kDeadLetterHeaderPrefix)) continue;
+    if (!keeps_all_headers && header.key().starts_with(kDeadLetterHeaderPrefix)) continue;
     copy.headers.emplace_back(header.key(),
                               header.has_value() ? std::optional(header.value()) : std::nullopt);
   }
   return copy;
+}
+
+// A letter may lack the last headers, because it has room only for so many.
+bool HasHeadersOf(const v1::Record& letter, const v1::Record& original) {
+  const auto copied = CopyFor({}, letter).headers;
+  const auto all = CopyFor({}, original).headers;
+  return std::ranges::mismatch(copied, all).in1 == copied.end();
 }
 
 }  // namespace
@@ -53,9 +62,9 @@ absl::StatusOr<client::ProducerRecord> DeadLetter::RecordToSend(
                      "it has only headers, and the record at its offset is newer than the letter. "
                      "If that is still its job, use --trust-copies");
   }
-  if (original &&
+  if (original && HasHeadersOf(record_, *original) &&
       (!has_copy || (original->key() == record_.key() && original->value() == record_.value())))
-    return CopyFor(partition, *original);
+    return CopyFor(partition, *original, /*keeps_all_headers=*/true);
   constexpr char kMissing[] =
       "its topic no longer has the original, or the original's transaction is not committed";
   if (const auto why = Header(kDeadLetterNotCopiedHeader))

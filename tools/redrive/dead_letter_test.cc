@@ -40,5 +40,14 @@ TEST(DeadLetterTest, SendsItsOwnContentsOnlyIfTheyAreTrusted) {
   EXPECT_TRUE(trusted.headers.empty());
 }
 
+TEST(DeadLetterTest, ARecordWithOtherHeadersIsNotItsOriginal) {
+  v1::Record letter = LetterWith("same").record();
+  v1::Record original = letter;
+  letter.add_headers()->set_key("job-1");
+  original.add_headers()->set_key("job-2");
+  EXPECT_FALSE(DeadLetter(letter).RecordToSend(original, false).ok());
+  EXPECT_EQ(DeadLetter(letter).RecordToSend(letter, false).value().headers.size(), 5u);
+}
+
 }  // namespace
 }  // namespace conclave::tools

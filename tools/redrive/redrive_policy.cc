@@ -83,7 +83,11 @@ absl::Status RedrivePolicy::Select(const client::TopicPartition& partition,
 // A failover can write a dead letter twice.
 bool RedrivePolicy::IsDuplicate(const DeadLetter& letter, const client::ProducerRecord& record) {
   if (recent_.size() >= kMaxRecentLetters) recent_.clear();
-  const size_t hash = std::hash<std::optional<std::string>>()(record.value);
+  // A topic that was created again has other jobs at the same offsets.
+  const std::hash<std::optional<std::string>> hash_of;
+  size_t hash = hash_of(record.key) * 31 + hash_of(record.value);
+  for (const auto& [key, value] : record.headers)
+    hash = (hash * 31 + hash_of(key)) * 31 + hash_of(value);
   if (recent_.emplace(letter.origin().value(), hash).second) return false;
   ++counts_.duplicates;
   return true;

@@ -76,7 +76,7 @@ class RedrivePolicy {
   // The partitions of Options::destinations that the share group reads. Dead letters are sent only
   // to these partitions.
   std::set<client::TopicPartition> destinations_;
-  // The original positions of recent dead letters, each with a hash of the value, to detect
+  // The original positions of recent dead letters, each with a hash of the contents, to detect
   // duplicates.
   std::set<std::pair<DeadLetter::Origin, size_t>> recent_;
   Counts counts_;

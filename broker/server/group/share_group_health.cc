@@ -50,8 +50,8 @@ v1::HealthFinding RecordsDiscarded(const ShareStatus& status) {
   finding.set_cause(
       "they were rejected or failed too often, and the group had no topic for dead letters");
   finding.set_next_step(
-      "'conclave group describe' shows their number. To keep such records, set "
-      "errors.deadletterqueue.topic.name for the group");
+      "'conclave group describe' shows their number. To keep such records, run "
+      "'conclave queue create GROUP --topic TOPIC'");
   return finding;
 }
 
@@ -79,11 +79,10 @@ v1::HealthFinding GroupIsStuck(const ShareStatus& status) {
         "Repair what makes the jobs fail. To retry them sooner, lower share.retry.backoff.ms of "
         "the group; or raise share.partition.max.unfinished.records");
   } else {
-    finding.set_cause(
-        status.has_members
-            ? "its workers hang, run very long jobs, or do not read this topic; or an open "
-              "transaction holds the records back"
-            : "it has no worker");
+    finding.set_cause(status.has_members ? "its workers hang, fail all jobs, run very long jobs, "
+                                           "or do not read this topic; or an open "
+                                           "transaction holds the records back"
+                                         : "it has no worker");
     finding.set_next_step(
         "Start a worker, or read the logs of the workers. If nobody needs the group, delete it");
   }
@@ -144,8 +143,7 @@ void ShareGroupHealth::UpdateActivities(const std::vector<ShareStatus>& statuses
     Activity& activity = activities_[{status.group, status.partition.topic()}];
     const v1::ShareTotals& totals = status.partition.totals();
     // Only a change of the sum matters, and the remainders keep it from overflowing.
-    for (const int64_t count :
-         {totals.accepted(), totals.dead_letters(), totals.discarded(), status.partition.delayed()})
+    for (const int64_t count : {totals.accepted(), totals.dead_letters(), totals.discarded()})
       activity.handled += count % INT32_MAX;
     activity.has_waiting |= status.partition.waiting() > 0;
     activity.has_locks |= status.partition.locked() > 0;

@@ -72,6 +72,7 @@ TEST(ShareGroupHealthTest, NamesAGroupThatDoesNotStartItsRecords) {
   };
   status.partition.set_waiting(5);
   EXPECT_EQ(findings(0), 0u);
+  status.partition.set_delayed(1);
   EXPECT_EQ(findings(120), 1u);
   status.partition.mutable_totals()->set_accepted(1);
   EXPECT_EQ(findings(130), 0u);

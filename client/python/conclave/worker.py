@@ -139,6 +139,9 @@ class Worker:
                     raise _NotTried
                 if inspect.isawaitable(result := handler(lock.job)):
                     await result
+            # In early versions of Python 3.11, a failed TaskGroup leaves its task marked as cancelled.
+            while not self._is_stopped and (task := asyncio.current_task()) and task.cancelling():
+                task.uncancel()
         jobs.put_nowait(None)
 
     def _start(self, handler: Any, deliver: Callable[[Lock | None], None]) -> None:
