@@ -21,6 +21,9 @@ constexpr uint64_t kGroupsPerLog = 16;
 // A file needs room for at most this many bytes of each log. The syncs of the segments are then
 // large enough to be efficient, and a larger file would only take longer to fill with zeros.
 constexpr uint64_t kMostBytesPerLog = 256 << 10;
+// The next file is at most this many times as large as the active one. It must be filled with zeros
+// before the active file is full, or each log needs syncs of its own meanwhile.
+constexpr uint64_t kMaxGrowthFactor = 4;
 constexpr size_t kZerosBytes = 256 << 10;
 // A file may not be larger than the free space of the disk divided by this number.
 constexpr uint64_t kMinFreeFiles = 32;
@@ -271,6 +274,7 @@ uint64_t Journal::WantedFileBytes() const {
     needed = std::max(
         needed, file->contents.logs() * std::min(kGroupsPerLog * group_bytes, kMostBytesPerLog));
   }
+  if (active_ != nullptr) needed = std::min(needed, active_->size * kMaxGrowthFactor);
   uint64_t bytes = options_.min_file_bytes;
   while (bytes < options_.max_file_bytes && bytes < needed) bytes *= 2;
   return std::min(bytes, max_bytes_);

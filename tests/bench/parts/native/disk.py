@@ -34,20 +34,20 @@ def _slow_disk(context):
 
 
 def _probe(context, directory):
-    """Returns the median and the 99th percentile of fdatasync with three concurrent writers."""
+    """Returns the median time of fdatasync with three concurrent writers."""
     writers = [subprocess.Popen([sys.executable, "-c", PROBE, os.path.join(directory, str(i)),
                                  str(context.amount(400, 100))], stdout=subprocess.PIPE, text=True)
                for i in range(3)]
-    times = sorted(int(line) for writer in writers for line in writer.communicate()[0].split())
+    times = [int(line) for writer in writers for line in writer.communicate()[0].split()]
     if any(writer.returncode != 0 for writer in writers):
         raise ProgramFailed("the probe of the slow disk has failed")
-    return statistics.median(times), times[len(times) * 99 // 100]
+    return statistics.median(times)
 
 
 def slow_disk(context):
     """Measures acknowledgements with default settings at 1,000 records per second."""
     with context.scratch("slow") as directory, _slow_disk(context):
-        median, p99 = _probe(context, directory)
+        median = _probe(context, directory)
         context.add("ceiling.slow_fdatasync_p50_us", median)
         for partitions in PARTITIONS:
             with started(context, controllers=1) as cluster:
