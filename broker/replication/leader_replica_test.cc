@@ -532,15 +532,14 @@ TEST_F(LeaderReplicaTest, FsyncIsNotProposedWhileTheIsrIsBelowItsMinimum) {
 }
 
 TEST_F(LeaderReplicaTest, AProposalWithUnsyncedRecordsDoesNotReportSynced) {
-  state_.flush_policy = FlushPolicy::kReplicated;
-  Make(20, 15);
-  leader_->SetFlushPolicy(FlushPolicy::kReplicated);
-  Position(2, 20, 4);
-  leader_->Appended(Offset(30), At(2));
+  ASSERT_NO_FATAL_FAILURE(CommitUnsynced());
   leader_->SetFlushPolicy(FlushPolicy::kFsync);
-  leader_->Tick(At(0) + kLag);  // Broker 3 has never connected.
+  leader_->Appended(Offset(40), At(3));
+  Ack(2, 40, 40);
+  leader_->Tick(At(4) + kLag);  // Broker 3 has not answered.
   const auto proposal = leader_->TakeProposal();
   ASSERT_TRUE(proposal.has_value());
+  EXPECT_EQ(proposal->isr.size(), 2u);
   EXPECT_FALSE(proposal->synced);
 }
 

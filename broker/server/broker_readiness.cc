@@ -3,6 +3,7 @@
 #include <cstddef>
 
 #include "absl/strings/str_cat.h"
+#include "common/data/metadata/demotion.h"
 #include "common/data/metadata/partition.h"
 #include "glog/logging.h"
 
@@ -58,6 +59,9 @@ std::string BrokerReadiness::WhyNotReady(bool in_sync) const {
       first = absl::StrCat(image_.FindTopicIncludingDeleted(id.topic)->name, "-", id.index.value());
   }
   if (missing == 0) return "";
+  if (image_.FindBroker(contact_.self)->HasDemotedDirectory())
+    return "the broker is demoted, so its replicas are not in sync. " +
+           HowToEndDemotion(image_, contact_.self);
   return absl::StrCat(missing, " replicas of this broker are not in sync, such as ", first);
 }
 

@@ -77,13 +77,15 @@ Texts TextsOf(v1::MoveReason reason, Obstacles::Cause cause, const Broker& subje
               "Wait for them, or cancel them with 'conclave topic reassign TOPIC --cancel'"};
     case Cause::kTooFewBrokers:
       return {"every other usable broker already has a replica of these partitions",
-              "Start another broker, or lower the number of replicas with 'conclave topic reassign "
+              "Start another broker, end a demotion if 'conclave broker list' shows one, or lower "
+              "the number of replicas with 'conclave topic reassign "
               "TOPIC --replicas N'"};
     case Cause::kNoRoom:
       return {absl::StrCat("no suitable disk has room below the limit of ",
                            DiskLimitText(reason, subject, config),
                            ", with four times log.dir.free.bytes.min left free"),
-              "Add a broker or a disk, delete records, or raise balance.disk.max.percent"};
+              "End a demotion if 'conclave broker list' shows one. Add a broker or a disk, delete "
+              "records, or raise balance.disk.max.percent"};
     case Cause::kBrokerMissing:
       break;
   }

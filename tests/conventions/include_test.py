@@ -15,7 +15,7 @@ ROOT = os.path.join(os.environ["TEST_SRCDIR"], os.environ["TEST_WORKSPACE"])
 # The standard library without threads, clocks, files and random numbers, and without containers
 # whose order differs between runs.
 STANDARD = {
-    "algorithm", "any", "array", "bit", "charconv", "cmath", "compare", "concepts", "cstddef",
+    "algorithm", "any", "array", "bit", "bitset", "charconv", "cmath", "compare", "concepts", "cstddef",
     "cstdint", "cstring", "deque", "functional", "initializer_list", "iterator", "limits", "list",
     "map", "memory", "new", "numeric", "optional", "ostream", "queue", "set", "span", "sstream",
     "string", "string_view", "tuple", "type_traits", "utility", "variant", "vector",

@@ -340,7 +340,10 @@ size_t FollowerStream::AddPartition(const PartitionId& id, size_t max_bytes,
   session->sent_log_start = current.log_start;
   const size_t bytes = read.batches.size();
   if (bytes > 0 && !leader->InIsr(*follower_)) {
-    catch_up_.Sent(id, read.next_offset, bytes, replica->traffic().appended_bytes);
+    // With the window, slow syncs would let a demoted replica fall behind for ever.
+    const Partition* state = context_.image.FindPartition(id);
+    if (state == nullptr || !IsDemoted(context_.image, *state, *follower_))
+      catch_up_.Sent(id, read.next_offset, bytes, replica->traffic().appended_bytes);
     last_copy_ = Now();
     if (IsPaced(*leader)) paced_.Sent(id, bytes, replica->traffic().appended_bytes, *last_copy_);
     throttle_.Sent(id, bytes);

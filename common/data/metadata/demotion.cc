@@ -48,6 +48,8 @@ bool MustStayOutOfIsr(const MetadataImage& image, TopicId topic, const Partition
   std::set<std::string> racks;
   for (const BrokerId member : partition.isr) {
     if (member == broker || !image.IsEligible(member, partition)) continue;
+    if (image.FindBroker(member)->FindDirectory(partition.DirectoryOn(member))->cannot_write)
+      continue;
     ++others;
     racks.insert(image.FindBroker(member)->rack);
   }
@@ -55,6 +57,13 @@ bool MustStayOutOfIsr(const MetadataImage& image, TopicId topic, const Partition
                                                     partition.ReplicasForMinIsr());
   return others >= std::max<size_t>(minimum, 2) &&
          (racks.size() > 1 || racks.contains(image.FindBroker(broker)->rack));
+}
+
+std::string HowToEndDemotion(const MetadataImage& image, BrokerId broker) {
+  if (IsDemotedByOperator(image, broker))
+    return "Run 'conclave broker demote " + std::to_string(broker.value()) + " --undo'";
+  return "Repair the slow broker, or accept its delays for now with 'conclave config set "
+         "broker.demotion.min.delay.ms=0'";
 }
 
 }  // namespace conclave

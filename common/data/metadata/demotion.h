@@ -1,5 +1,8 @@
 #ifndef CONCLAVE_COMMON_DATA_METADATA_DEMOTION_H_
 #define CONCLAVE_COMMON_DATA_METADATA_DEMOTION_H_
+
+#include <string>
+
 #include "common/base/types/ids.h"
 #include "common/data/metadata/image.h"
 #include "common/data/metadata/partition.h"
@@ -19,6 +22,9 @@ bool IsDemoted(const MetadataImage& image, const Partition& partition, BrokerId 
 // rack.
 bool MustStayOutOfIsr(const MetadataImage& image, TopicId topic, const Partition& partition,
                       BrokerId broker);
+
+// Returns the advice for an operator who needs the broker's demoted replicas in their ISRs.
+std::string HowToEndDemotion(const MetadataImage& image, BrokerId broker);
 
 }  // namespace conclave
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <map>
-#include <optional>
 #include <vector>
 
 #include "common/base/types/ids.h"
@@ -12,19 +11,22 @@ namespace conclave::controller {
 namespace {
 
 constexpr Duration kMaxSampleAge = Duration::Seconds(10);
+// This much work in a second explains no delay, even on a hard disk.
+constexpr double kLightBytes = 8 << 20;
+constexpr double kLightReads = 100;
 
 bool IsBusier(const PeerDelays::Load& own, const PeerDelays::Load& peer) {
   const auto exceeds = [](double a, double b, double negligible) {
     return a > negligible && a > 1.5 * b;
   };
-  return exceeds(own.client_bytes, peer.client_bytes, 1 << 20) ||
-         exceeds(own.synced_bytes, peer.synced_bytes, 1 << 20) ||
-         exceeds(own.file_reads, peer.file_reads, 20);
+  return exceeds(own.client_bytes, peer.client_bytes, kLightBytes) ||
+         exceeds(own.synced_bytes, peer.synced_bytes, kLightBytes) ||
+         exceeds(own.file_reads, peer.file_reads, kLightReads);
 }
 
 }  // namespace
 
-std::optional<Duration> PeerDelays::NormalFor(const Sample& sample) const {
+std::vector<Duration> PeerDelays::PeersOf(const Sample& sample) const {
   std::map<BrokerId, Duration> slowest;
   for (const auto& [directory, peer] : samples_) {
     if (peer.broker == sample.broker || sample.at - peer.at > kMaxSampleAge ||
@@ -32,11 +34,10 @@ std::optional<Duration> PeerDelays::NormalFor(const Sample& sample) const {
       continue;
     slowest[peer.broker] = std::max(slowest[peer.broker], peer.delay);
   }
-  if (slowest.empty()) return std::nullopt;
   std::vector<Duration> delays;
   for (const auto& [broker, delay] : slowest) delays.push_back(delay);
   std::ranges::sort(delays);
-  return delays[delays.size() / 2];
+  return delays;
 }
 
 }  // namespace conclave::controller

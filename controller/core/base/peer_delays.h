@@ -1,14 +1,14 @@
 #ifndef CONCLAVE_CONTROLLER_CORE_BASE_PEER_DELAYS_H_
 #define CONCLAVE_CONTROLLER_CORE_BASE_PEER_DELAYS_H_
 #include <map>
-#include <optional>
+#include <vector>
 
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
 
 namespace conclave::controller {
 
-// Holds the latest values of one kind of delay for all directories, and finds out what is normal.
+// Holds the latest values of one kind of delay for all directories.
 // Not thread-safe.
 class PeerDelays {
  public:
@@ -27,11 +27,10 @@ class PeerDelays {
 
   void Set(DirectoryId directory, const Sample& sample) { samples_[directory] = sample; }
 
-  // Returns the median delay of the other brokers, or the greater one of the two in the middle.
-  // Each broker counts with its slowest directory, because all may have two kinds of disks. Old
-  // samples and those with much less load do not count. Returns nullopt if nothing is left to
-  // compare with.
-  std::optional<Duration> NormalFor(const Sample& sample) const;
+  // Returns the delays of the other brokers in ascending order. Each broker counts with its slowest
+  // directory, because all may have two kinds of disks. Old samples and those with much less load
+  // do not count.
+  std::vector<Duration> PeersOf(const Sample& sample) const;
 
  private:
   std::map<DirectoryId, Sample> samples_;

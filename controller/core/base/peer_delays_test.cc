@@ -14,14 +14,15 @@ TEST(PeerDelaysTest, ComparesOnlyWithRecentPeersThatAreAsBusy) {
   };
   PeerDelays peers;
   peers.Set(DirectoryId::FromRandom(1, 1), sample(1, 500));
-  EXPECT_EQ(peers.NormalFor(sample(1, 500)), std::nullopt);
+  EXPECT_EQ(peers.PeersOf(sample(1, 500)), std::vector<Duration>());
   peers.Set(DirectoryId::FromRandom(1, 2), sample(2, 2, 8e6));
   peers.Set(DirectoryId::FromRandom(1, 3), sample(3, 1));
   peers.Set(DirectoryId::FromRandom(1, 4), sample(3, 40));
-  EXPECT_EQ(peers.NormalFor(sample(1, 500)), Duration::Milliseconds(40));
-  EXPECT_EQ(peers.NormalFor(sample(1, 500, 10e6)), Duration::Milliseconds(2));
-  EXPECT_EQ(peers.NormalFor(sample(1, 500, 20e6)), std::nullopt);
-  EXPECT_EQ(peers.NormalFor(sample(1, 500, 0, 11)), std::nullopt);
+  EXPECT_EQ(peers.PeersOf(sample(1, 500)),
+            (std::vector{Duration::Milliseconds(2), Duration::Milliseconds(40)}));
+  EXPECT_EQ(peers.PeersOf(sample(1, 500, 10e6)), std::vector{Duration::Milliseconds(2)});
+  EXPECT_EQ(peers.PeersOf(sample(1, 500, 20e6)), std::vector<Duration>());
+  EXPECT_EQ(peers.PeersOf(sample(1, 500, 0, 11)), std::vector<Duration>());
 }
 
 }  // namespace

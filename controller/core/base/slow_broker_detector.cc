@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "common/base/types/ids.h"
@@ -71,25 +72,34 @@ SlowBrokerDetector::Verdict SlowBrokerDetector::VerdictOn(DirectoryId directory)
   return {found->second.evidence, found->second.is_demoted, RecoveryTimeOf(found->second)};
 }
 
-std::optional<std::string> SlowBrokerDetector::Compare(const PeerDelays& peers,
-                                                       const PeerDelays::Sample& sample,
-                                                       const std::string& what) const {
-  if (sample.delay < config_.min_delay) return "";
-  const std::optional<Duration> normal = peers.NormalFor(sample);
-  if (!normal) return std::nullopt;
-  if (sample.delay < std::max(*normal * kOutlierFactor, *normal + config_.min_delay)) return "";
-  return absl::StrCat(what, " took up to ", sample.delay.milliseconds(),
-                      " ms, and those of other brokers ", normal->milliseconds(), " ms");
+std::optional<SlowBrokerDetector::Comparison> SlowBrokerDetector::Compare(
+    const PeerDelays& peers, const PeerDelays::Sample& sample, const std::string& what) const {
+  if (sample.delay < config_.min_delay) return Comparison();
+  const auto exceeds = [&](Duration normal) {
+    return sample.delay >= std::max(normal * kOutlierFactor, normal + config_.min_delay);
+  };
+  const std::vector<Duration> all = peers.PeersOf({sample.broker, sample.delay, {}, sample.at});
+  if (all.empty()) return std::nullopt;
+  const Duration normal = all[(all.size() - 1) / 2];
+  if (!exceeds(normal)) return Comparison();
+  const std::vector<Duration> as_busy = peers.PeersOf(sample);
+  return Comparison{absl::StrCat(what, " took up to ", sample.delay.milliseconds(),
+                                 " ms, and those of other brokers ", normal.milliseconds(), " ms",
+                                 as_busy.empty() ? ". It has much more load than they have" : ""),
+                    !as_busy.empty() && exceeds(as_busy[as_busy.size() / 2]), sample.delay};
 }
 
-void SlowBrokerDetector::Count(const std::optional<std::string>& comparison, History& history,
+void SlowBrokerDetector::Count(const std::optional<Comparison>& comparison, History& history,
                                Directory& directory, MonotonicTime now) {
   if (!comparison) return;
-  history <<= 1;
-  history[0] = !comparison->empty();
-  if (!history[0] || history.count() < (directory.evidence.empty() ? kSlowToBegin : kSlowToProlong))
+  (history.slow <<= 1)[0] = !comparison->evidence.empty();
+  (history.outlier <<= 1)[0] = comparison->is_outlier;
+  if (!history.slow[0] ||
+      history.slow.count() < (directory.evidence.empty() ? kSlowToBegin : kSlowToProlong))
     return;
-  directory.evidence = *comparison;
+  if (history.outlier.count() >= kSlowToBegin) directory.outlier_at = now;
+  directory.evidence = comparison->evidence;
+  directory.delay = comparison->delay;
   directory.slow_at = now;
 }
 
@@ -114,11 +124,14 @@ void SlowBrokerDetector::CollectVotes(BrokerId leader, const v1::DelayReport& re
 }
 
 // Half of the leaders are enough, so that a slow link between two of three brokers is cured, too.
-std::optional<std::string> SlowBrokerDetector::TakeVotes(Directory& directory) {
+std::optional<SlowBrokerDetector::Comparison> SlowBrokerDetector::TakeVotes(Directory& directory) {
   auto votes = std::exchange(directory.votes, {});
   if (votes.empty()) return std::nullopt;
-  const size_t content = std::erase_if(votes, [](const auto& vote) { return vote.second.empty(); });
-  return votes.size() >= content ? votes.begin()->second : "";
+  std::vector<Comparison> sorted;
+  for (auto& [leader, vote] : votes) sorted.push_back(std::move(vote));
+  std::ranges::stable_sort(
+      sorted, {}, [](const Comparison& vote) { return std::pair(vote.is_outlier, vote.delay); });
+  return sorted[sorted.size() / 2];
 }
 
 void SlowBrokerDetector::Measure(DirectoryId id, const v1::DelayReport& report,
@@ -160,7 +173,7 @@ void SlowBrokerDetector::Measure(DirectoryId id, const v1::DelayReport& report,
 }
 
 void SlowBrokerDetector::Decide(const MetadataImage& image, Directory& directory,
-                                MonotonicTime now) const {
+                                MonotonicTime now) {
   if (directory.evidence.empty()) return;
   if (now - directory.slow_at > RecoveryTimeOf(directory)) {
     if (std::exchange(directory.is_demoted, false)) directory.recovered_at = now;
@@ -168,13 +181,17 @@ void SlowBrokerDetector::Decide(const MetadataImage& image, Directory& directory
     directory.syncs = directory.responses = directory.acknowledgements = History();
     return;
   }
-  const auto is_other_demoted = [&](const auto& each) {
-    const Broker* other = each.second.is_demoted ? image.FindBroker(each.second.broker) : nullptr;
-    return other != nullptr && other->id != directory.broker && !other->fenced;
-  };
-  if (directory.is_demoted || directory.slow_at != now || image.feature_level() < kDemotionLevel ||
-      std::ranges::any_of(directories_, is_other_demoted))
+  if (directory.is_demoted || directory.outlier_at != now || image.feature_level() < kDemotionLevel)
     return;
+  // A broker takes the place of the demoted one only if it is much slower still.
+  std::vector<Directory*> replaced;
+  for (auto& [id, other] : directories_) {
+    const Broker* broker = other.is_demoted ? image.FindBroker(other.broker) : nullptr;
+    if (broker == nullptr || broker->id == directory.broker || broker->fenced) continue;
+    if (directory.delay < other.delay * kOutlierFactor) return;
+    replaced.push_back(&other);
+  }
+  for (Directory* other : replaced) other->is_demoted = false;
   directory.is_demoted = true;
   const bool is_relapse = directory.recovered_at && now - *directory.recovered_at < kRelapseWithin;
   directory.relapses = is_relapse ? std::min(directory.relapses + 1, kMaxRelapses) : 0;

@@ -34,7 +34,8 @@ class SlowBrokerDetector {
   struct Verdict {
     // The figures that show how slow the directory is, for operators. Empty if it is not slow.
     std::string evidence;
-    // Only one broker at a time is demoted, so this may be false for a slow directory.
+    // This is false for a slow directory if its load may explain the delays, or if other brokers
+    // are slow, too.
     bool is_demoted = false;
     // The verdict ends when the directory has not been slow for this long.
     Duration recovery_time;
@@ -42,33 +43,43 @@ class SlowBrokerDetector {
   Verdict VerdictOn(DirectoryId directory) const;
 
  private:
-  // One bit for each of the last comparisons of one kind of delay. It is set if the directory was
-  // slow.
-  using History = std::bitset<7>;
+  struct Comparison {
+    // The figures, if half of the other brokers are much faster. Otherwise empty.
+    std::string evidence = {};
+    // True if most of the brokers with as much load are much faster, too.
+    bool is_outlier = false;
+    Duration delay = {};
+  };
+  // The results of the last comparisons of one kind of delay.
+  struct History {
+    std::bitset<7> slow, outlier;
+  };
   struct Directory {
     BrokerId broker;
     PeerDelays::Load load;
     History syncs, responses, acknowledgements;
     // The latest comparison of each leader that has not been counted yet; see Compare().
-    std::map<BrokerId, std::string> votes;
+    std::map<BrokerId, Comparison> votes;
     std::string evidence;
     bool is_demoted = false;
     MonotonicTime slow_at;
+    std::optional<MonotonicTime> outlier_at;
+    // The delay that `evidence` names.
+    Duration delay;
     std::optional<MonotonicTime> recovered_at;
     int relapses = 0;
   };
 
-  // Returns a text with the figures if the sample is clearly slower than its peers. Returns "" if
-  // it is not, and nullopt if it has no peers.
-  std::optional<std::string> Compare(const PeerDelays& peers, const PeerDelays::Sample& sample,
-                                     const std::string& what) const;
-  static void Count(const std::optional<std::string>& comparison, History& history,
+  // Returns nullopt if the sample has no peers.
+  std::optional<Comparison> Compare(const PeerDelays& peers, const PeerDelays::Sample& sample,
+                                    const std::string& what) const;
+  static void Count(const std::optional<Comparison>& comparison, History& history,
                     Directory& directory, MonotonicTime now);
   void CollectVotes(BrokerId leader, const v1::DelayReport& report, MonotonicTime now);
-  static std::optional<std::string> TakeVotes(Directory& directory);
+  static std::optional<Comparison> TakeVotes(Directory& directory);
   void Measure(DirectoryId id, const v1::DelayReport& report, Directory& directory,
                MonotonicTime now);
-  void Decide(const MetadataImage& image, Directory& directory, MonotonicTime now) const;
+  void Decide(const MetadataImage& image, Directory& directory, MonotonicTime now);
   Duration RecoveryTimeOf(const Directory& directory) const {
     return config_.recovery_time * (1 << directory.relapses);
   }

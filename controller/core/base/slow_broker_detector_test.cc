@@ -82,6 +82,9 @@ TEST_F(SlowBrokerDetectorTest, SparesTheBusiestBroker) {
   reports_[2].set_response_ms(300);
   reports_[2].mutable_shards(0)->set_client_bytes(50 << 20);
   EXPECT_EQ(After(20), "");
+  EXPECT_NE(detector_.VerdictOn(DiskOf(2)).evidence, "");
+  reports_[2].mutable_shards(0)->set_client_bytes(2 << 20);
+  EXPECT_EQ(After(20), "2");
 }
 
 TEST_F(SlowBrokerDetectorTest, ASlowLeaderCannotBlameItsFollowers) {
@@ -90,6 +93,16 @@ TEST_F(SlowBrokerDetectorTest, ASlowLeaderCannotBlameItsFollowers) {
   AddFollower(1, 0, 300);
   AddFollower(1, 2, 2);
   EXPECT_EQ(After(20), "0");
+}
+
+TEST_F(SlowBrokerDetectorTest, FurtherSlowBrokersEndADemotionOnlyIfTheyAreMuchSlower) {
+  reports_[2].set_response_ms(100);
+  EXPECT_EQ(After(20), "2");
+  for (const int id : {3, 4}) reports_[id].set_response_ms(100);
+  EXPECT_EQ(After(200), "2");
+  EXPECT_NE(detector_.VerdictOn(DiskOf(3)).evidence, "");
+  reports_[3].set_response_ms(3000);
+  EXPECT_EQ(After(20), "3");
 }
 
 }  // namespace

@@ -101,10 +101,10 @@ std::vector<v1::HealthFinding> FindSlowness(const MetadataImage& image, const Br
                                             const ReplicaReports& reports) {
   std::vector<v1::HealthFinding> findings;
   if (IsDemotedByOperator(image, broker.id)) {
-    findings.push_back(
-        DiskFinding(broker, "is demoted", "an operator has demoted it",
-                    absl::StrCat("When it works well again, run 'conclave broker demote ",
-                                 broker.id.value(), " --undo'")));
+    findings.push_back(DiskFinding(broker, "is demoted", "an operator has demoted it",
+                                   absl::StrCat("When it works well again, or if another broker is "
+                                                "slower, run 'conclave broker demote ",
+                                                broker.id.value(), " --undo'")));
     findings.back().set_lasts(true);
   }
   for (const BrokerDirectory& directory : broker.directories) {
@@ -119,6 +119,7 @@ std::vector<v1::HealthFinding> FindSlowness(const MetadataImage& image, const Br
                      "disappears when the broker has worked well for ",
                      verdict.recovery_time.milliseconds() / 1000,
                      " s. See 'A broker is slow' in docs/operations.md")));
+    findings.back().set_is_warning(!directory.is_demoted);
   }
   for (v1::HealthFinding& finding : findings) finding.set_problem(v1::HEALTH_PROBLEM_BROKER_SLOW);
   return findings;

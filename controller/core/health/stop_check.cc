@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/data/config/topic_config.h"
+#include "common/data/metadata/demotion.h"
 
 namespace conclave::controller {
 namespace {
@@ -31,6 +32,16 @@ std::optional<Need> NeedOf(const MetadataImage& image, const Topic& topic,
   const size_t minimum = EffectiveMinInsyncReplicas(topic.configs, partition.ReplicasForMinIsr());
   if (others >= minimum) return std::nullopt;
   return partition.ReplicasForMinIsr() <= minimum ? Need::kAlwaysMinimum : Need::kMinimum;
+}
+
+// Waiting does not bring a demoted replica back into the ISR.
+BrokerId DemotedOutsideIsr(const MetadataImage& image, const Partition& partition) {
+  for (const PartitionReplica& replica : partition.replicas) {
+    if (!partition.InIsr(replica.broker) && image.IsEligible(replica.broker, partition) &&
+        IsDemoted(image, partition, replica.broker))
+      return replica.broker;
+  }
+  return kNoBroker;
 }
 
 void DescribeNeed(Need need, BrokerId broker, v1::HealthFinding& finding) {
@@ -83,18 +94,25 @@ absl::StatusOr<std::vector<v1::HealthFinding>> FindObstaclesToStop(const Metadat
     return MakeError(v1::BROKER_ID_NOT_REGISTERED, "there is no broker ", broker.value(),
                      "; see 'conclave broker list'");
   }
-  std::map<Need, std::map<std::string, std::vector<int32_t>>> needed;
+  std::map<std::pair<Need, BrokerId>, std::map<std::string, std::vector<int32_t>>> needed;
   for (const PartitionId& id : image.PartitionsOn(broker)) {
     const Topic& topic = *image.FindTopicIncludingDeleted(id.topic);
     if (topic.deletion) continue;
-    if (const auto need = NeedOf(image, topic, *image.FindPartition(id), broker, away)) {
-      needed[*need][topic.name].push_back(id.index.value());
-    }
+    const Partition& partition = *image.FindPartition(id);
+    if (const auto need = NeedOf(image, topic, partition, broker, away))
+      needed[{*need, DemotedOutsideIsr(image, partition)}][topic.name].push_back(id.index.value());
   }
   std::vector<v1::HealthFinding> findings;
-  for (const auto& [need, topics] : needed) {
+  for (const auto& [reason, topics] : needed) {
+    const auto [need, demoted] = reason;
     v1::HealthFinding& finding = findings.emplace_back();
     DescribeNeed(need, broker, finding);
+    if (need == Need::kMinimum && demoted != kNoBroker) {
+      finding.set_cause(absl::StrCat("their replica on broker ", demoted.value(),
+                                     " is demoted, so it is not in sync"));
+      finding.set_next_step(HowToEndDemotion(image, demoted));
+      finding.set_lasts(IsDemotedByOperator(image, demoted));
+    }
     for (const auto& [topic, indexes] : topics) {
       v1::TopicPartitions& partitions = *finding.add_partitions();
       partitions.set_topic(topic);

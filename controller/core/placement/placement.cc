@@ -38,6 +38,7 @@ Placement::Placement(const MetadataImage& image) {
     Candidate candidate;
     candidate.broker = id;
     candidate.is_down = !broker.IsEligible();
+    candidate.is_demoted = std::ranges::all_of(broker.directories, &BrokerDirectory::is_demoted);
     candidate.rack = racks_.at(id);
     candidate.leaders = image.PartitionsLedBy(id).size();
     candidate.replicas = image.PartitionsOn(id).size();
@@ -55,14 +56,14 @@ ptrdiff_t Placement::ReplicasInRack(const Candidate& candidate) const {
 
 Placement::Candidate& Placement::ChooseLeader(Random& random) {
   return Least(candidates_, [this, &random](const Candidate& c) {
-    return std::make_tuple(c.is_down, ReplicasInRack(c), c.topic_leaders, c.topic_replicas,
-                           c.leaders, c.replicas, random.Next());
+    return std::make_tuple(c.is_down, ReplicasInRack(c), c.is_demoted, c.topic_leaders,
+                           c.topic_replicas, c.leaders, c.replicas, random.Next());
   });
 }
 
 Placement::Candidate& Placement::ChooseFollower(Random& random) {
   return Least(candidates_, [this, &random](const Candidate& c) {
-    return std::make_tuple(c.is_down, ReplicasInRack(c), c.topic_replicas, c.replicas,
+    return std::make_tuple(c.is_down, ReplicasInRack(c), c.is_demoted, c.topic_replicas, c.replicas,
                            random.Next());
   });
 }

@@ -50,6 +50,7 @@ class Placement {
   struct Candidate {
     BrokerId broker;
     bool is_down = false;
+    bool is_demoted = false;
     size_t rack = 0;
     size_t leaders = 0;
     size_t replicas = 0;

@@ -112,6 +112,11 @@ absl::Status NodeRestarter::RestartBroker(const RestartNode& node) {
     ASSIGN_OR_RETURN(const auto cluster, AskCluster(session_));
     const std::string reason = WhyBrokerIsNotBack(cluster, node.id, node.broker_epoch);
     if (!reason.empty()) return reason;
+    // A demoted broker stays out of the ISRs. The check before the next stop protects the
+    // partitions.
+    for (const v1::BrokerDescription& broker : cluster.brokers()) {
+      if (broker.broker_id() == node.id && broker.is_demoted()) return std::string();
+    }
     ASSIGN_OR_RETURN(const auto topics, session_.Call(&client::AdminClient::DescribeTopics,
                                                       v1::DescribeTopicsRequest()));
     return WhyBrokerIsNotInSync(topics, node.id);
