@@ -132,7 +132,7 @@ class OperatorRun {
   }
 
   // No default of the cluster may delete the dead letters, or keep them from being written.
-  void SetUpDeadLetters() {
+  void CreateDeadLetterTopic() {
     std::string text = absl::StrCat("topics { partitions: 1 name: '", kDeadLetters, "' ");
     for (const auto& [key, value] : ConfigMap{{"errors.deadletterqueue.group.enable", "true"},
                                               {"retention.ms", "-1"},
@@ -142,6 +142,10 @@ class OperatorRun {
                                               {"max.message.bytes", "1000000"}})
       text += MapEntry("configs", key, value);
     admin_.Insist(admin_methods::kCreateTopics.name, text + "}");
+  }
+
+  void SetUpDeadLetters() {
+    CreateDeadLetterTopic();
     admin_.Insist(admin_methods::kAlterGroupConfigs.name,
                   absl::StrCat("name: '", kShareGroup, "' ",
                                MapEntry("set", "errors.deadletterqueue.topic.name", kDeadLetters)));
@@ -218,6 +222,8 @@ class OperatorRun {
 
   void CheckEnd() {
     Repair(world_, model_, admin_, machines_);
+    // A restore does not bring this topic back, because it has no backup. The letters wait for it.
+    if (Has("queue") && world_.image().FindTopic(kDeadLetters) == nullptr) CreateDeadLetterTopic();
     for (const PartitionId& id : ApplicationPartitions(world_.image())) {
       world_.Await("a partition takes no records", [&] {
         const absl::Status status = writers_.Write(id, 1);

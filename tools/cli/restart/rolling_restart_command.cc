@@ -77,7 +77,7 @@ absl::Status RestartAll(NodeRestarter& restarter, const Waiter& waiter, const St
       return MakeError(ErrorCodeOf(status), "the rolling restart has stopped at ", node.Name(),
                        ": ", status.message());
     }
-    std::cerr << "  " << node.Name() << " has restarted and is in sync" << std::endl;
+    std::cerr << "  " << node.Name() << " has restarted" << std::endl;
     state.restarted.push_back(node.Name());
     state.remaining.erase(state.remaining.begin());
   }
