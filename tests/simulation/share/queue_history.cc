@@ -16,7 +16,8 @@ void QueueHistory::Delivered(ClaimId claim, SessionId session, const Delivery& d
     Require(!record.is_confirmed, "a confirmed record is delivered again", offset);
     Require(!record.has_dead_letter, "a dead letter is delivered again", offset);
     Require(count <= config_.delivery_limit, "the delivery count exceeds the limit", offset);
-    Require(count > record.confirmed_releases && count <= record.highest_count + 1,
+    Require(count > record.confirmed_releases - record.excused_releases &&
+                count <= record.highest_count + 1,
             "the stored delivery count is wrong", offset);
     record.highest_count = std::max(record.highest_count, count);
     if (const auto old = locks_[claim].find(offset); old != locks_[claim].end()) {
@@ -33,6 +34,7 @@ void QueueHistory::Delivered(ClaimId claim, SessionId session, const Delivery& d
     if (members_.at(session).is_worker) continue;
     if (count < config_.delivery_limit) lock.next_count = {1, 1};
     if (delivery.is_suspect) RunsAlone(offset, lock);
+    lock.excuses_release = delivery.is_suspect && count > 1;
   }
 }
 
@@ -76,10 +78,13 @@ void QueueHistory::Sent(ClaimId claim, SessionId session, RequestId request,
     lock.deadline = acknowledgement.type == kRenew ? now + config_.lock_duration : now;
     if (acknowledgement.type == kReturn) lock.next_count = {0, 0};
     if (acknowledgement.type == kRelease) {
-      lock.next_count = {1, 1};
-      records_[offset].may_be_archived |= lock.delivery_count == config_.delivery_limit;
-      lock.retry_time = now + std::min(config_.max_retry_delay,
-                                       config_.retry_delay * (1 << (lock.delivery_count - 1)));
+      const int32_t excused = lock.excuses_release ? 1 : 0;
+      const int32_t attempts = lock.delivery_count - excused;
+      lock.next_count = {1 - excused, 1 - excused};
+      records_[offset].excused_releases += excused;
+      records_[offset].may_be_archived |= attempts == config_.delivery_limit;
+      lock.retry_time =
+          now + std::min(config_.max_retry_delay, config_.retry_delay * (1 << (attempts - 1)));
     }
     records_[offset].was_accepted |= acknowledgement.type == kAccept;
     records_[offset].may_be_archived |= acknowledgement.type == kReject;

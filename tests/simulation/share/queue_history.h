@@ -54,10 +54,13 @@ class QueueHistory {
     MonotonicTime retry_time = {};
     // The lowest and the highest count of the next delivery, relative to `delivery_count`.
     std::pair<int32_t, int32_t> next_count = {};
+    // True if a Kafka consumer holds a suspect. Its release gives back the attempt of the crash.
+    bool excuses_release = false;
   };
   struct Record {
     int32_t highest_count = 0;
     int32_t confirmed_releases = 0;
+    int32_t excused_releases = 0;
     int32_t deliveries = 0;
     bool has_run_alone = false;
     bool was_accepted = false;
