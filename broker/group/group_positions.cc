@@ -8,6 +8,7 @@
 #include "broker/group/share/share_partition_state.h"
 #include "broker/group/topic_view.h"
 #include "broker/group/truncations.h"
+#include "common/base/bytes/crc32c.h"
 #include "common/base/types/ids.h"
 #include "common/data/metadata/partition.h"
 
@@ -26,9 +27,12 @@ std::map<TopicId, v1::GroupPositions> PositionsOf(const std::string& name, const
     position.set_offset(offset.value());
     if (progress != nullptr && truncations.empty())
       position.set_progress_checksum(ChecksumOfProgress(*progress));
+    return &position;
   };
-  for (const auto& [id, stored] : group.offsets)
-    add(id, stored.offset, stored.truncation_epoch, nullptr);
+  for (const auto& [id, stored] : group.offsets) {
+    auto* const position = add(id, stored.offset, stored.truncation_epoch, nullptr);
+    if (!stored.metadata.empty()) position->set_progress_checksum(Crc32c(stored.metadata));
+  }
   if (!group.share) return all;
   for (const auto& [id, stored] : group.share->partitions)
     add(id, stored.progress().start_offset(), stored.origin().truncation_epoch, &stored.progress());

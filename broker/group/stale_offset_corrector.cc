@@ -11,6 +11,7 @@
 #include "broker/group/kafka_members.h"
 #include "broker/group/topic_view.h"
 #include "broker/group/truncations.h"
+#include "common/base/bytes/crc32c.h"
 #include "common/data/metadata/topic_name.h"
 
 namespace conclave::group {
@@ -43,10 +44,14 @@ std::map<PartitionId, StoredOffset> LostFirstOffsets(const TopicView& topics,
 bool StaleOffsetCorrector::FitIntoLog(const std::string& group, const PartitionId& id,
                                       StoredOffset& stored) {
   const Offset before = stored.offset;
+  const auto restore = runtime_.topics().FindRestoredEnd(id, group);
+  const bool is_restored = restore && restore->restore_epoch > stored.truncation_epoch;
+  // Metadata can hold progress, such as that of a redrive, so it must not be newer than the cut.
+  const bool drops_metadata = is_restored && restore->group_offset && !stored.metadata.empty() &&
+                              restore->progress_checksum != Crc32c(stored.metadata);
+  if (drops_metadata) stored.metadata.clear();
   // A consumer below the log start may jump to the end, and so skip all restored records.
-  if (const auto restore = runtime_.topics().FindRestoredEnd(id, group);
-      restore && restore->restore_epoch > stored.truncation_epoch && stored.offset >= Offset(0) &&
-      stored.offset < restore->log_start) {
+  if (is_restored && stored.offset >= Offset(0) && stored.offset < restore->log_start) {
     stored.offset = restore->log_start;
     stored.leader_epoch = LeaderEpoch(-1);
   }
@@ -61,7 +66,7 @@ bool StaleOffsetCorrector::FitIntoLog(const std::string& group, const PartitionI
     stored.offset = cut.end;
     stored.leader_epoch = cut.end_epoch;
   }
-  return stored.offset != before;
+  return stored.offset != before || drops_metadata;
 }
 
 void StaleOffsetCorrector::LowerBeforeLoad(GroupImage& groups) {

@@ -20,16 +20,20 @@ constexpr Duration kLongestRestartTime = Duration::Seconds(330);
 // A member with a lower result is less likely to be broken. A broken member that restarts is always
 // the youngest.
 std::pair<int, SessionId> DoubtAbout(SessionId id, const SessionTable::Session& session) {
-  if (session.follows_failure && !session.has_accepted) return {5, id};
-  if (session.releases > kReleasesBeforePause) return {4, {}};
+  const bool fails = session.releases > kReleasesBeforePause;
+  // One replaced member may be a repair, but several are probably a loop of restarts.
+  if (session.failed_predecessors > 1 && !session.has_accepted) return {fails ? 7 : 6, id};
+  if (fails) return {5, {}};
   // A sound member also releases some records, because they are bad.
-  return {(session.releases > 0 ? 2 : 0) + (session.has_accepted ? 0 : 1), {}};
+  if (session.releases > 0) return {session.has_accepted ? 2 : 4, {}};
+  if (session.has_accepted) return {0, {}};
+  return {session.failed_predecessors == 0 ? 1 : 3, {}};
 }
 
 }  // namespace
 
 void SessionTable::Add(SessionId id, Session session, MonotonicTime now) {
-  session.follows_failure = now < restart_expected_until_;
+  session.failed_predecessors = now < restart_expected_until_ ? failed_members_ : 0;
   sessions_.emplace(id, session);
   ranked_at_.reset();
 }
@@ -38,8 +42,9 @@ void SessionTable::Remove(SessionId id, bool has_crashed, MonotonicTime now) {
   const auto removed = sessions_.extract(id);
   ranked_at_.reset();
   if (has_crashed) ExpectMembers(now);
-  if (has_crashed || (removed && removed.mapped().releases > 0))
-    restart_expected_until_ = now + kLongestRestartTime;
+  if (!has_crashed && !(removed && removed.mapped().releases > 0)) return;
+  failed_members_ = now < restart_expected_until_ ? failed_members_ + 1 : 1;
+  restart_expected_until_ = now + kLongestRestartTime;
 }
 
 const SessionTable::Session* SessionTable::Find(SessionId id) const {

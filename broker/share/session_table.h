@@ -30,8 +30,8 @@ class SessionTable {
     int64_t releases = 0;
     // The member counts as healthy until this time, because it has just accepted a record.
     MonotonicTime healthy_until = {};
-    // True if the member may be a restart of one that has failed.
-    bool follows_failure = false;
+    // The number of members that had recently left after a failure when this one joined.
+    int64_t failed_predecessors = 0;
     bool has_accepted = false;
     // After this time, no record waits for the member, because it may be frozen.
     MonotonicTime active_until = MonotonicTime::Never();
@@ -71,6 +71,7 @@ class SessionTable {
   std::map<SessionId, Session> sessions_;
   MonotonicTime members_expected_until_;
   MonotonicTime restart_expected_until_;
+  int64_t failed_members_ = 0;
   // The last result of BestTwo(). One dispatch needs it for each waiting session.
   mutable std::vector<SessionId> best_;
   mutable std::optional<MonotonicTime> ranked_at_;

@@ -29,6 +29,7 @@ TEST_F(SessionTableTest, AMemberGetsAllAttemptsOnlyIfNoOtherExistsOrIsExpected) 
 }
 
 TEST_F(SessionTableTest, ARestartedMemberGetsALastAttemptOnlyIfTheOthersAreFrozen) {
+  table_.Remove(SessionId(2), /*has_crashed=*/true, {});
   table_.Acknowledged(SessionId(4), {Offsets(0, 1), kRelease}, {});
   table_.Remove(SessionId(4), /*has_crashed=*/false, {});
   table_.Add(SessionId(5), {{MemberKey(5)}, {}}, {});
@@ -57,6 +58,15 @@ TEST_F(SessionTableTest, ALastAttemptGoesToAMemberThatHasShownThatItWorks) {
   table_.Add(SessionId(5), {{MemberKey(5)}, {}}, {});
   EXPECT_FALSE(MayGetLast(5, 0));
   EXPECT_TRUE(MayGetLast(3, 0));
+}
+
+TEST_F(SessionTableTest, TheReplacementOfABrokenMemberGetsTheLastAttempts) {
+  for (const uint64_t id : {3, 4})
+    table_.Acknowledged(SessionId(id), {Offsets(0, 5), kRelease}, {});
+  table_.Remove(SessionId(4), /*has_crashed=*/false, {});
+  table_.Add(SessionId(5), {{MemberKey(5)}, {}}, {});
+  EXPECT_FALSE(MayGetLast(3, 0));
+  EXPECT_TRUE(MayGetLast(5, 0));
 }
 
 }  // namespace

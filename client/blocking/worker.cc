@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "common/base/error/status_macros.h"
+#include "glog/logging.h"
 
 namespace conclave::client {
 
@@ -16,7 +17,13 @@ absl::Status Worker::Run(JobRunner::Handler handle, JobRunner::ResultHandler on_
   RETURN_IF_ERROR(runtime_.status());
   JobRunner runner({std::move(handle), std::move(on_result), [this] { return is_stopped_.load(); }},
                    runtime_.transport(), runtime_.executor());
-  return runner.Run(options_);
+  static std::atomic<int> running = 0;
+  if (++running == 2)
+    LOG(WARNING) << "this process runs several workers, so a job that crashes it can use up the "
+                    "attempts of another worker's job; give each worker its own process";
+  const absl::Status status = runner.Run(options_);
+  --running;
+  return status;
 }
 
 }  // namespace conclave::client

@@ -80,7 +80,7 @@ class CliTest(unittest.TestCase):
     def test_broker_list_has_the_fields_scripts_rely_on(self):
         brokers = self.cluster.json("broker", "list")["brokers"]
         self.assertEqual([b["id"] for b in brokers], [1, 2, 3])
-        self.assertEqual(set(brokers[0]), {"id", "endpoint", "state", "broker_epoch", "leads",
+        self.assertEqual(set(brokers[0]), {"id", "endpoint", "state", "broker_epoch", "leads", "demoted",
                                            "replicas", "listeners", "rack", "decommissioned"})
         self.assertRegex(brokers[0]["listeners"][0], r"^kafka=kafka://127\.[0-9.]+:\d+$")
         self.assertEqual({b["state"] for b in brokers}, {"active"})

@@ -169,9 +169,12 @@ const share::Progress* ProgressOrStart(const ShareGroup& group, const PartitionI
     return &own->second.progress();
   const auto other = group.partitions.lower_bound({id.topic, PartitionIndex(0)});
   if (other == group.partitions.end() || other->first.topic != id.topic) return nullptr;
-  // A link stores 0, because it does not know where the group has started.
+  // A link stores 0. Then the partitions after the last copied one are new.
   const int32_t initial = other->second.origin().initial_partitions;
-  return initial > 0 && id.index.value() >= initial ? kStart : nullptr;
+  const auto later = group.partitions.upper_bound(id);
+  if (initial == 0 && later != group.partitions.end() && later->first.topic == id.topic)
+    return nullptr;
+  return id.index.value() >= initial ? kStart : nullptr;
 }
 
 std::set<TopicId> StartedTopics(const ShareGroup& group) {

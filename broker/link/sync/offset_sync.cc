@@ -77,9 +77,10 @@ struct OffsetWriter : OffsetRound {
       return offset;
     }
     // If the latest offset is here already, a planned move has stored it. An older cut must not
-    // lower it.
+    // lower it. The metadata of an offset can hold progress, so it comes from the cut, too.
     const SourceGroup::Commit& at_cut = usable.at(group).offsets.at(key);
-    const SourceGroup::Commit& commit = stored == latest.offset ? latest : at_cut;
+    const SourceGroup::Commit& commit =
+        stored == latest.offset && at_cut.offset < latest.offset ? latest : at_cut;
     offset.set_offset(std::min(commit.offset, copy->second.copied_end()));
     offset.set_offset(std::max(offset.offset(), lowest));
     if (offset.offset() == commit.offset && commit.metadata.size() <= kMaxOffsetMetadataBytes)

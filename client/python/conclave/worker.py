@@ -10,6 +10,7 @@ import os
 import queue
 import threading
 import traceback
+import weakref
 from typing import Any, Awaitable, Callable, Iterable, Iterator, Literal
 
 from conclave._base import arguments
@@ -27,6 +28,8 @@ from conclave.jobs import Job, JobResult, Outcome, Reject, Release
 _MAX_JOBS = 10_000
 # A waiting thread wakes this often, because Python runs signal handlers only in the main thread.
 _SLICE = 0.5
+_running_workers: weakref.WeakSet[Worker] = weakref.WeakSet()
+_start_lock = threading.Lock()
 
 
 class _NotTried(Exception):
@@ -121,8 +124,13 @@ class Worker:
         self._start(handler, functools.partial(post_to, asyncio.get_running_loop(), jobs.put_nowait))
         try:
             async with asyncio.TaskGroup() as tasks:
-                for _ in range(self._options.concurrency):
-                    tasks.create_task(self._work_async(handler, jobs))
+                running = [tasks.create_task(self._work_async(handler, jobs))
+                           for _ in range(self._options.concurrency)]
+                try:
+                    await asyncio.wait(running)
+                finally:
+                    # A handler may hide its cancellation behind another exception.
+                    self.stop()
         finally:
             self.stop()
             try:
@@ -151,6 +159,11 @@ class Worker:
             raise TypeError("the handler contains yield, so a call would not run it")
         if not self._first_run.acquire(blocking=False):
             raise RuntimeError("run() was called before; create a new worker")
+        with _start_lock:
+            if sum(not each._is_stopped for each in _running_workers) == 1:
+                log.warning("this process runs several workers, so a job that crashes it can use up the "
+                            "attempts of another worker's job; give each worker its own process")
+            _running_workers.add(self)
         self._deliver = deliver
         self._loop.ended.when_set(lambda: deliver(None))
         self._loop.start()

@@ -73,10 +73,15 @@ class QueueCreation {
         return MakeError(v1::INCONSISTENT_GROUP_PROTOCOL, "a consumer group has the name \"",
                          arguments_.name, "\"; choose another name, or delete that group");
       if (arguments_.topic.empty() && !group->offsets().empty()) topic_ = group->offsets(0).topic();
-      needs_start_ = group->members().empty() &&
-                     std::ranges::none_of(group->offsets(), [this](const auto& each) {
-                       return each.topic() == topic_;
-                     });
+      const auto reads = [this](const auto& member) {
+        return std::ranges::count(member.topics(), topic_) > 0;
+      };
+      needs_start_ = std::ranges::none_of(group->members(), reads) &&
+                     std::ranges::count(group->offsets(), topic_, &v1::CommittedOffset::topic) == 0;
+      if (needs_start_ && !group->members().empty())
+        return MakeError(v1::NON_EMPTY_GROUP, "the workers of queue ", arguments_.name,
+                         " do not read topic ", topic_,
+                         "; name their topic with --topic, or stop them first");
     }
     QueueSettings given = {{kDeadLetterTopic, arguments_.dead_letters},
                            {"share.delivery.count.limit", arguments_.attempts},
@@ -84,7 +89,11 @@ class QueueCreation {
     std::erase_if(given, [](const auto& entry) { return entry.second.empty(); });
     ASSIGN_OR_RETURN(auto stored, session_.SettingsOfGroup(arguments_.name));
     settings_ = SafeQueueSettings(arguments_.name, given, stored);
-    needs_start_ &= settings_["share.auto.offset.reset"] == "earliest";
+    const std::string& start = settings_["share.auto.offset.reset"];
+    if (needs_start_ && start != "earliest" && start != "latest")
+      return MakeError(v1::INVALID_CONFIG, "with share.auto.offset.reset=", start,
+                       ", the queue could skip jobs before its first worker starts. "
+                       "Unset it, or choose a start with 'conclave offsets set --share'");
     if (settings_[kDeadLetterTopic] == topic_)
       return MakeError(v1::INVALID_REQUEST, "the jobs and the dead letters need different topics");
     if (group.ok() && !group->members().empty() &&
@@ -176,7 +185,10 @@ class QueueCreation {
     data.MakeConsumer(client::ResetPolicy::kNone);
     ASSIGN_OR_RETURN(const auto partitions, data.Partitions(topic_));
     ASSIGN_OR_RETURN(const auto starts,
-                     data.ListOffsets(topic_, partitions, v1::OFFSET_SPEC_EARLIEST));
+                     data.ListOffsets(topic_, partitions,
+                                      settings_["share.auto.offset.reset"] == "latest"
+                                          ? v1::OFFSET_SPEC_LATEST
+                                          : v1::OFFSET_SPEC_EARLIEST));
     v1::ResetShareOffsetsRequest request;
     request.set_group(arguments_.name);
     for (size_t i = 0; i < starts.size(); ++i) {
