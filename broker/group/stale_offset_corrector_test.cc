@@ -5,6 +5,7 @@
 
 #include "absl/status/status.h"
 #include "broker/group/coordinator_harness.h"
+#include "common/base/bytes/crc32c.h"
 #include "common/base/error/error.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
@@ -81,6 +82,19 @@ TEST_F(StaleOffsetCorrectorTest, AnOffsetBelowTheRestoredRecordsMovesToTheFirstO
   harness_.FailOver();
   EXPECT_EQ(Read(0), 100);
   EXPECT_EQ(Read(1), 60);
+}
+
+TEST_F(StaleOffsetCorrectorTest, MetadataStaysOnlyIfTheCutHasIt) {
+  harness_.Commit("g", "", -1, harness_.P("t", 0), 40, "at the cut");
+  harness_.Commit("g", "", -1, harness_.P("t", 1), 40, "newer");
+  harness_.restored_end =
+      RestoredEnd{LeaderEpoch(1), Offset(500), Offset(40), Crc32c("at the cut")};
+  harness_.FailOver();
+  const auto fetched =
+      std::get<v1::FetchOffsetsResponse>(harness_.ReplyTo(harness_.Fetch("g"))->response);
+  ASSERT_EQ(fetched.offsets_size(), 2);
+  EXPECT_EQ(fetched.offsets(0).metadata(), "at the cut");
+  EXPECT_EQ(fetched.offsets(1).metadata(), "");
 }
 
 }  // namespace

@@ -133,6 +133,8 @@ std::vector<uint64_t> SeedsOf(uint64_t batch) {
     const uint64_t seed = kBatches * kSeedsPerBatch + i;
     if (SwarmOf(seed).Has({"balancer"})) seeds.push_back(seed);
   }
+  // It also has few followers that must copy a compacted log again.
+  if (batch == 0) seeds.push_back(186);
   return seeds;
 }
 
