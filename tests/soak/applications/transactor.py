@@ -64,14 +64,20 @@ class AbortedTransactor(Transactor):
 
     def step(self):
         self.begin([self.draw(self)])
+        # A client sends its records in the background. Before the first one arrives, the coordinator
+        # knows no transaction that the operator could abort.
+        if self.episode.soak.ask("transaction", "describe", self.options["transactional_id"])["state"] == "open":
+            self._abort_and_commit()
+        self.close_client()
+        self.rest_after_step()
+
+    def _abort_and_commit(self):
         self.episode.soak.repeat("transaction", "abort", self.options["transactional_id"])
         self.client.must_fail = True
         with contextlib.suppress(ClientError):
             self.client.call("commit")
             self.topic.fail("aborted record", f"{self.client.name} has committed after 'transaction abort'.")
         self.journal.count("transactions that the operator has aborted")
-        self.close_client()
-        self.rest_after_step()
 
 
 class Copier(Transactor):
