@@ -27,7 +27,7 @@ client::ProducerRecord CopyFor(const client::TopicPartition& partition, const v1
   return copy;
 }
 
-// A letter may lack the last headers, because it has room only for so many.
+// A letter may lack the last headers, because the number of its headers is limited.
 bool HasHeadersOf(const v1::Record& letter, const v1::Record& original) {
   const auto copied = CopyFor({}, letter).headers;
   const auto all = CopyFor({}, original).headers;

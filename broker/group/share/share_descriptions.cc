@@ -169,7 +169,7 @@ const share::Progress* ProgressOrStart(const ShareGroup& group, const PartitionI
     return &own->second.progress();
   const auto other = group.partitions.lower_bound({id.topic, PartitionIndex(0)});
   if (other == group.partitions.end() || other->first.topic != id.topic) return nullptr;
-  // A link stores 0. Then the partitions after the last copied one are new.
+  // A link stores no number of partitions. The partitions after the last copied one are then new.
   const int32_t initial = other->second.origin().initial_partitions;
   const auto later = group.partitions.upper_bound(id);
   if (initial == 0 && later != group.partitions.end() && later->first.topic == id.topic)

@@ -18,13 +18,18 @@ namespace conclave::broker {
 // (docs/decisions/0104-demotion.md). Thread-safe.
 class DelayMeter {
  public:
+  struct Follower {
+    DirectoryId directory;
+    bool without_sync = false;
+    friend auto operator<=>(const Follower&, const Follower&) = default;
+  };
   // v1::DelayReport describes the fields.
   struct Figures {
     std::optional<Duration> sync;
     uint64_t synced_bytes = 0;
     uint64_t file_reads = 0;
     uint64_t client_bytes = 0;
-    std::map<DirectoryId, Duration> followers;
+    std::map<Follower, Duration> followers;
   };
 
   // `time` is nullopt for a sync with a low priority, for which no producer waits.
@@ -33,7 +38,7 @@ class DelayMeter {
     figures_.sync = std::max(figures_.sync, time);
     figures_.synced_bytes += bytes;
   }
-  void AddAcknowledgement(DirectoryId follower, Duration time) {
+  void AddAcknowledgement(Follower follower, Duration time) {
     const MutexLock lock(mutex_);
     Duration& longest = figures_.followers[follower];
     longest = std::max(longest, time);

@@ -340,7 +340,8 @@ size_t FollowerStream::AddPartition(const PartitionId& id, size_t max_bytes,
   session->sent_log_start = current.log_start;
   const size_t bytes = read.batches.size();
   if (bytes > 0 && !leader->InIsr(*follower_)) {
-    // With the window, slow syncs would let a demoted replica fall behind for ever.
+    // The limit on unsynced bytes does not apply to a demoted replica. Its syncs are slow, so it
+    // would never catch up.
     const Partition* state = context_.image.FindPartition(id);
     if (state == nullptr || !IsDemoted(context_.image, *state, *follower_))
       catch_up_.Sent(id, read.next_offset, bytes, replica->traffic().appended_bytes);
@@ -423,10 +424,9 @@ void FollowerStream::StartTiming(const PartitionId& id, Offset end) {
 
 void FollowerStream::FinishTiming(const Replica& replica, const v1::FollowerAck& ack) {
   if (!timed_ || timed_->id != replica.id()) return;
-  if (Offset(replica.config().acknowledge_unsynced ? ack.log_end_offset() : ack.durable_offset()) <
-      timed_->end)
-    return;
-  context_.delays.AddAcknowledgement(timed_->directory, Now() - timed_->sent_at);
+  const bool without_sync = replica.config().acknowledge_unsynced;
+  if (Offset(without_sync ? ack.log_end_offset() : ack.durable_offset()) < timed_->end) return;
+  context_.delays.AddAcknowledgement({timed_->directory, without_sync}, Now() - timed_->sent_at);
   timed_.reset();
 }
 

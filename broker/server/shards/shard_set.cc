@@ -268,9 +268,10 @@ void ShardSet::TakeDelays(v1::DelayReport& report) {
     shard.set_synced_bytes(figures.synced_bytes);
     shard.set_file_reads(figures.file_reads);
     shard.set_client_bytes(figures.client_bytes);
-    for (const auto& [directory, time] : figures.followers) {
+    for (const auto& [timed, time] : figures.followers) {
       v1::DelayReport::Follower& follower = *report.add_followers();
-      follower.set_directory_id(directory.ToBytes());
+      follower.set_directory_id(timed.directory.ToBytes());
+      follower.set_without_sync(timed.without_sync);
       follower.set_acknowledgement_ms(static_cast<uint32_t>(time.milliseconds()));
     }
   });

@@ -21,7 +21,7 @@ namespace conclave::controller {
 namespace {
 
 constexpr int kOutlierFactor = 5;
-// So many of the last seven comparisons begin a verdict, and so many prolong it.
+// A directory becomes slow, and stays slow, if it has lost this many of its last seven comparisons.
 constexpr size_t kSlowToBegin = 6;
 constexpr size_t kSlowToProlong = 3;
 constexpr int kMaxRelapses = 5;
@@ -57,7 +57,7 @@ void SlowBrokerDetector::OnRegistered(BrokerId broker) {
 void SlowBrokerDetector::Observe(const MetadataImage& image, const Broker& broker,
                                  const v1::DelayReport& report, MonotonicTime now) {
   if (config_.min_delay == Duration()) return directories_.clear();
-  CollectVotes(broker.id, report, now);
+  for (const bool without_sync : {true, false}) CollectVotes(broker.id, without_sync, report, now);
   for (const BrokerDirectory& stored : broker.directories) {
     Directory& directory = directories_[stored.id];
     directory.broker = broker.id;
@@ -103,23 +103,23 @@ void SlowBrokerDetector::Count(const std::optional<Comparison>& comparison, Hist
   directory.slow_at = now;
 }
 
-void SlowBrokerDetector::CollectVotes(BrokerId leader, const v1::DelayReport& report,
-                                      MonotonicTime now) {
+void SlowBrokerDetector::CollectVotes(BrokerId leader, bool without_sync,
+                                      const v1::DelayReport& report, MonotonicTime now) {
+  PeerDelays& peers = followers_of_[leader][without_sync];
   std::map<DirectoryId, PeerDelays::Sample> samples;
   for (const v1::DelayReport::Follower& follower : report.followers()) {
     const auto found =
         directories_.find(DirectoryId::FromBytes(follower.directory_id()).value_or(DirectoryId()));
-    if (found == directories_.end()) continue;
+    if (found == directories_.end() || follower.without_sync() != without_sync) continue;
     PeerDelays::Sample& sample = samples[found->first];
     sample = {found->second.broker,
               std::max(sample.delay, Duration::Milliseconds(follower.acknowledgement_ms())),
               found->second.load, now};
-    followers_of_[leader].Set(found->first, sample);
+    peers.Set(found->first, sample);
   }
   const std::string what = absl::StrCat("its acknowledgements to broker ", leader.value());
   for (const auto& [id, sample] : samples) {
-    if (const auto vote = Compare(followers_of_[leader], sample, what))
-      directories_[id].votes[leader] = *vote;
+    if (const auto vote = Compare(peers, sample, what)) directories_[id].votes[leader] = *vote;
   }
 }
 

@@ -75,7 +75,8 @@ class SlowBrokerDetector {
                                     const std::string& what) const;
   static void Count(const std::optional<Comparison>& comparison, History& history,
                     Directory& directory, MonotonicTime now);
-  void CollectVotes(BrokerId leader, const v1::DelayReport& report, MonotonicTime now);
+  void CollectVotes(BrokerId leader, bool without_sync, const v1::DelayReport& report,
+                    MonotonicTime now);
   static std::optional<Comparison> TakeVotes(Directory& directory);
   void Measure(DirectoryId id, const v1::DelayReport& report, Directory& directory,
                MonotonicTime now);
@@ -89,7 +90,8 @@ class SlowBrokerDetector {
   PeerDelays syncs_;
   PeerDelays responses_;
   // Followers are compared only with those of the same leader, which may be slow itself.
-  std::map<BrokerId, PeerDelays> followers_of_;
+  // Acknowledgements without a sync are always faster, so the second key keeps them apart.
+  std::map<BrokerId, std::map<bool, PeerDelays>> followers_of_;
 };
 
 }  // namespace conclave::controller

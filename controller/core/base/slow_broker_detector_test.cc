@@ -105,5 +105,14 @@ TEST_F(SlowBrokerDetectorTest, FurtherSlowBrokersEndADemotionOnlyIfTheyAreMuchSl
   EXPECT_EQ(After(20), "3");
 }
 
+TEST_F(SlowBrokerDetectorTest, ComparesOnlyAcknowledgementsOfTheSameKind) {
+  AddFollower(0, 1, 11);
+  reports_[0].mutable_followers(0)->set_without_sync(true);
+  AddFollower(0, 2, 95);
+  EXPECT_EQ(After(20), "");
+  reports_[0].mutable_followers(1)->set_without_sync(true);
+  EXPECT_EQ(After(20), "2");
+}
+
 }  // namespace
 }  // namespace conclave::controller

@@ -29,7 +29,8 @@ struct PowerLossElection {
 // Chooses the leader among the replicas in `stopped_uncleanly` that are eligible and have reported
 // their log ends. Returns nullopt if there is no such candidate. Also returns nullopt while another
 // electable replica is missing, until a candidate has waited for `power.loss.election.wait.ms`.
-// Under FLUSH_POLICY_QUORUM, it needs two candidates.
+// Under FLUSH_POLICY_QUORUM, an election needs the logs of two replicas, because one of them may
+// not have synced the last committed records.
 std::optional<PowerLossElection> ChooseAfterPowerLoss(
     const PartitionId& id, const Partition& partition, const ReplicaReports& reports,
     const std::function<bool(BrokerId)>& is_eligible);
