@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "common/base/types/ids.h"
-#include "conclave/v1/tier_records.pb.h"
+#include "conclave/internal/tier_records.pb.h"
 
 namespace conclave::bucket {
 

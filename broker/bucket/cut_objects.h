@@ -9,7 +9,7 @@
 #include "common/base/random/random.h"
 #include "common/network/bucket/bucket_client.h"
 #include "common/network/bucket/ownership.h"
-#include "conclave/v1/tier_records.pb.h"
+#include "conclave/internal/tier_records.pb.h"
 
 namespace conclave::bucket {
 

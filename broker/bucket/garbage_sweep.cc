@@ -8,7 +8,7 @@
 #include "broker/bucket/previous_owner_objects.h"
 #include "broker/bucket/root_search.h"
 #include "common/base/error/coroutine_macros.h"
-#include "conclave/v1/tier_records.pb.h"
+#include "conclave/internal/tier_records.pb.h"
 #include "glog/logging.h"
 
 namespace conclave::bucket {

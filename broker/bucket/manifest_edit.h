@@ -9,8 +9,8 @@
 #include "broker/bucket/format/records_object.h"
 #include "broker/bucket/retention.h"
 #include "common/base/types/time.h"
-#include "conclave/v1/replication.pb.h"
-#include "conclave/v1/tier_records.pb.h"
+#include "conclave/internal/replication.pb.h"
+#include "conclave/internal/tier_records.pb.h"
 
 namespace conclave::bucket {
 

@@ -7,7 +7,7 @@
 #include <span>
 
 #include "broker/bucket/format/object_name.h"
-#include "conclave/v1/metadata_records.pb.h"
+#include "conclave/internal/metadata_records.pb.h"
 
 namespace conclave::bucket {
 

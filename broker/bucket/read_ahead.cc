@@ -6,7 +6,7 @@
 
 #include "broker/bucket/format/extents.h"
 #include "broker/bucket/object_part_cache.h"
-#include "conclave/v1/tier_records.pb.h"
+#include "conclave/internal/tier_records.pb.h"
 
 namespace conclave::bucket {
 namespace {

@@ -10,7 +10,7 @@
 #include "common/base/executor/future.h"
 #include "common/data/metadata/partition.h"
 #include "common/network/bucket/bucket_client.h"
-#include "conclave/v1/tier_records.pb.h"
+#include "conclave/internal/tier_records.pb.h"
 
 namespace conclave::bucket {
 

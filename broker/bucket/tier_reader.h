@@ -13,7 +13,7 @@
 #include "broker/log/segments/timestamp_search.h"
 #include "common/base/executor/future.h"
 #include "common/base/types/ids.h"
-#include "conclave/v1/tier_records.pb.h"
+#include "conclave/internal/tier_records.pb.h"
 
 namespace conclave::bucket {
 

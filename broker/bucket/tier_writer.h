@@ -24,8 +24,8 @@
 #include "common/data/feature/release.h"
 #include "common/data/metadata/partition.h"
 #include "common/network/bucket/bucket_client.h"
-#include "conclave/v1/replication.pb.h"
-#include "conclave/v1/tier_records.pb.h"
+#include "conclave/internal/replication.pb.h"
+#include "conclave/internal/tier_records.pb.h"
 
 namespace conclave::bucket {
 

@@ -9,9 +9,11 @@
 #include "broker/coordinator/actions.h"
 #include "broker/group/records.h"
 #include "broker/group/types.h"
+#include "conclave/internal/link_updates.pb.h"
+#include "conclave/internal/share_peer.pb.h"
+#include "conclave/internal/transaction_peer.pb.h"
 #include "conclave/v1/group.pb.h"
 #include "conclave/v1/share.pb.h"
-#include "conclave/v1/transaction.pb.h"
 
 // The actions that a GroupCoordinator requests from its driver. The driver must execute them in
 // order.

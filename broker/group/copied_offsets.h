@@ -3,7 +3,7 @@
 
 #include "broker/group/group_runtime.h"
 #include "broker/group/member_lookup.h"
-#include "conclave/v1/group.pb.h"
+#include "conclave/internal/link_updates.pb.h"
 
 namespace conclave::group {
 

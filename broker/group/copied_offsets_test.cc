@@ -7,7 +7,8 @@
 #include "common/base/types/ids.h"
 #include "common/base/types/strong_int.h"
 #include "common/data/metadata/link_state.h"
-#include "conclave/v1/link_records.pb.h"
+#include "conclave/internal/link_records.pb.h"
+#include "conclave/internal/link_updates.pb.h"
 #include "gmock/gmock.h"
 
 namespace conclave::group {

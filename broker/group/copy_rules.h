@@ -8,7 +8,7 @@
 #include "broker/group/types.h"
 #include "common/base/types/ids.h"
 #include "common/data/metadata/partition.h"
-#include "conclave/v1/group.pb.h"
+#include "conclave/internal/link_updates.pb.h"
 
 // These functions decide which group offsets a link may copy from its source, for consumer groups
 // and share groups.

@@ -39,6 +39,7 @@
 #include "common/base/random/random.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
+#include "conclave/internal/link_updates.pb.h"
 #include "conclave/v1/group.pb.h"
 #include "conclave/v1/share.pb.h"
 

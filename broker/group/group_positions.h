@@ -7,7 +7,7 @@
 #include "broker/group/image.h"
 #include "broker/group/topic_view.h"
 #include "common/base/types/ids.h"
-#include "conclave/v1/cut.pb.h"
+#include "conclave/internal/metadata_records.pb.h"
 
 namespace conclave::group {
 

@@ -8,7 +8,7 @@
 #include "broker/group/rebalance.h"
 #include "common/base/error/error.h"
 #include "common/base/random/random.h"
-#include "conclave/v1/group_records.pb.h"
+#include "conclave/internal/group_records.pb.h"
 
 namespace conclave::group {
 namespace {

@@ -12,6 +12,7 @@
 #include "broker/group/group_runtime.h"
 #include "broker/group/member_lookup.h"
 #include "broker/group/member_session_manager.h"
+#include "conclave/internal/transaction_peer.pb.h"
 #include "conclave/v1/group.pb.h"
 
 namespace conclave::group {

@@ -10,7 +10,7 @@
 #include "broker/group/records.h"
 #include "common/base/types/ids.h"
 #include "common/data/metadata/partition.h"
-#include "conclave/v1/group_records.pb.h"
+#include "conclave/internal/group_records.pb.h"
 
 namespace conclave::group {
 

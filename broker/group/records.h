@@ -21,7 +21,7 @@
 #include "common/data/metadata/partition.h"
 
 // Creates and parses the records of __consumer_offsets, which are defined in
-// proto/conclave/v1/group_records.proto.
+// proto/conclave/internal/group_records.proto.
 namespace conclave::group {
 
 struct Group;

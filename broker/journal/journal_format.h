@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "conclave/v1/journal.pb.h"
+#include "conclave/internal/journal.pb.h"
 
 // The format of a journal file (docs/formats-log.md). The first block contains the key, a number
 // that identifies the journal; files with another key belong to earlier processes. Each write then

@@ -13,7 +13,7 @@
 #include "common/base/types/ids.h"
 #include "common/data/metadata/partition.h"
 #include "common/network/rpc/failover_caller.h"
-#include "conclave/v1/controller.pb.h"
+#include "conclave/internal/controller.pb.h"
 
 namespace conclave::broker {
 

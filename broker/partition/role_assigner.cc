@@ -14,7 +14,8 @@
 #include "common/data/metadata/demotion.h"
 #include "common/data/metadata/offsets_topic.h"
 #include "common/data/metadata/partition_tier.h"
-#include "conclave/v1/link_records.pb.h"
+#include "conclave/internal/link_records.pb.h"
+#include "conclave/v1/link_types.pb.h"
 #include "glog/logging.h"
 
 namespace conclave::broker {

@@ -8,7 +8,7 @@
 #include "broker/replication/types.h"
 #include "common/base/buffer/buffer.h"
 #include "common/base/types/ids.h"
-#include "conclave/v1/replication.pb.h"
+#include "conclave/internal/replication.pb.h"
 
 namespace conclave::replication {
 

@@ -11,7 +11,7 @@
 #include "broker/replication/types.h"
 #include "common/base/error/error.h"
 #include "common/base/types/ids.h"
-#include "conclave/v1/replication.pb.h"
+#include "conclave/internal/replication.pb.h"
 #include "gtest/gtest.h"
 
 namespace conclave::replication {

@@ -4,7 +4,7 @@
 #include <functional>
 
 #include "broker/server/shards/shard_set.h"
-#include "conclave/v1/replication.pb.h"
+#include "conclave/internal/replication.pb.h"
 
 namespace conclave::broker {
 

@@ -17,7 +17,7 @@
 #include "common/network/rpc/reconnecting_stream.h"
 #include "common/network/rpc/transfer_meter.h"
 #include "common/network/transport/transport.h"
-#include "conclave/v1/controller.pb.h"
+#include "conclave/internal/controller.pb.h"
 
 namespace conclave::broker {
 

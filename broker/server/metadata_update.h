@@ -4,7 +4,7 @@
 #include "absl/status/status.h"
 #include "common/data/metadata/delta.h"
 #include "common/data/metadata/image.h"
-#include "conclave/v1/controller.pb.h"
+#include "conclave/internal/controller.pb.h"
 
 namespace conclave::broker {
 

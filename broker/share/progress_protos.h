@@ -7,7 +7,8 @@
 #include "broker/share/progress.h"
 #include "broker/share/types.h"
 #include "common/base/types/strong_int.h"
-#include "conclave/v1/share_records.pb.h"
+#include "conclave/internal/share_records.pb.h"
+#include "conclave/v1/share.pb.h"
 
 namespace conclave::share {
 

@@ -13,6 +13,7 @@
 #include "common/data/metadata/offsets_topic.h"
 #include "common/data/metadata/partition.h"
 #include "common/data/record/transaction_marker.h"
+#include "conclave/internal/transaction_peer.pb.h"
 #include "conclave/v1/transaction.pb.h"
 
 namespace conclave::transaction {

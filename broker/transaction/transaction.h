@@ -14,7 +14,8 @@
 #include "common/base/types/time.h"
 #include "common/data/feature/release.h"
 #include "common/data/metadata/partition.h"
-#include "conclave/v1/transaction_records.pb.h"
+#include "conclave/internal/transaction_records.pb.h"
+#include "conclave/v1/transaction.pb.h"
 
 namespace conclave::transaction {
 

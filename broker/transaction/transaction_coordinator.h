@@ -14,6 +14,7 @@
 #include "broker/transaction/runtime_types.h"
 #include "broker/transaction/transaction_config.h"
 #include "broker/transaction/transaction_rules.h"
+#include "conclave/internal/transaction_peer.pb.h"
 #include "conclave/v1/transaction.pb.h"
 
 namespace conclave::transaction {

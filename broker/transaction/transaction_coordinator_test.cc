@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "common/base/error/error.h"
+#include "conclave/internal/transaction_peer.pb.h"
 
 namespace conclave::transaction {
 namespace {

@@ -12,6 +12,7 @@
 #include "broker/transaction/transaction.h"
 #include "broker/transaction/transaction_config.h"
 #include "common/base/types/time.h"
+#include "conclave/internal/transaction_peer.pb.h"
 #include "conclave/v1/transaction.pb.h"
 
 namespace conclave::transaction {

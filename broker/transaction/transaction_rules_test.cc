@@ -6,6 +6,7 @@
 
 #include "common/base/error/error.h"
 #include "common/data/record/transaction_marker.h"
+#include "conclave/internal/transaction_peer.pb.h"
 
 namespace conclave::transaction {
 namespace {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "common/data/metadata/partition.h"
-#include "conclave/v1/metadata_records.pb.h"
+#include "conclave/internal/metadata_records.pb.h"
 
 namespace conclave::controller {
 

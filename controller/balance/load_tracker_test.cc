@@ -5,8 +5,8 @@
 
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
+#include "conclave/internal/metadata_records.pb.h"
 #include "conclave/v1/health.pb.h"
-#include "conclave/v1/metadata_records.pb.h"
 #include "controller/balance/test_cluster.h"
 #include "controller/core/health/health.h"
 #include "gtest/gtest.h"

@@ -3,6 +3,7 @@
 
 #include "absl/status/statusor.h"
 #include "common/data/metadata/image.h"
+#include "conclave/internal/bucket_peer.pb.h"
 #include "conclave/v1/bucket.pb.h"
 #include "controller/core/base/change.h"
 #include "controller/core/base/replica_reports.h"

@@ -14,7 +14,7 @@
 #include "common/data/metadata/partition.h"
 #include "common/data/metadata/partition_tier.h"
 #include "common/data/metadata/topic.h"
-#include "conclave/v1/metadata_records.pb.h"
+#include "conclave/v1/cluster_types.pb.h"
 
 namespace conclave::controller {
 namespace {

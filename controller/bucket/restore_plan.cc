@@ -20,7 +20,7 @@
 #include "common/data/metadata/topic_name.h"
 #include "conclave/v1/admin.pb.h"
 #include "conclave/v1/errors.pb.h"
-#include "conclave/v1/security_records.pb.h"
+#include "conclave/v1/security_types.pb.h"
 #include "controller/core/base/batch_builder.h"
 #include "controller/core/base/producer_ids.h"
 #include "controller/core/topics/creation_limits.h"

@@ -9,9 +9,10 @@
 #include "absl/status/statusor.h"
 #include "common/base/random/random.h"
 #include "common/data/metadata/image.h"
-#include "conclave/v1/bucket.pb.h"
-#include "conclave/v1/metadata_records.pb.h"
-#include "conclave/v1/tier_records.pb.h"
+#include "conclave/internal/bucket_peer.pb.h"
+#include "conclave/internal/metadata_records.pb.h"
+#include "conclave/internal/tier_records.pb.h"
+#include "conclave/v1/cluster_types.pb.h"
 #include "controller/core/base/change.h"
 #include "controller/core/base/replica_reports.h"
 

@@ -13,9 +13,9 @@
 #include "common/data/metadata/partition.h"
 #include "common/data/metadata/partition_tier.h"
 #include "common/data/metadata/topic.h"
+#include "conclave/internal/metadata_records.pb.h"
 #include "conclave/v1/errors.pb.h"
 #include "conclave/v1/health.pb.h"
-#include "conclave/v1/metadata_records.pb.h"
 
 namespace conclave::controller {
 namespace {

@@ -17,8 +17,9 @@
 #include "common/data/metadata/acl.h"
 #include "common/data/metadata/acl_set.h"
 #include "common/data/metadata/topic.h"
+#include "conclave/internal/security_records.pb.h"
 #include "conclave/v1/access.pb.h"
-#include "conclave/v1/security_records.pb.h"
+#include "conclave/v1/security_types.pb.h"
 #include "controller/core/base/batch_builder.h"
 
 namespace conclave::controller {

@@ -2,8 +2,8 @@
 #define CONCLAVE_CONTROLLER_LINK_COPIED_ACLS_H_
 
 #include "common/data/metadata/image.h"
-#include "conclave/v1/link_records.pb.h"
-#include "conclave/v1/link_updates.pb.h"
+#include "conclave/internal/link_updates.pb.h"
+#include "conclave/v1/link_types.pb.h"
 #include "conclave/v1/security.pb.h"
 #include "controller/core/base/change.h"
 

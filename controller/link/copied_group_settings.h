@@ -2,7 +2,7 @@
 #define CONCLAVE_CONTROLLER_LINK_COPIED_GROUP_SETTINGS_H_
 
 #include "common/data/metadata/image.h"
-#include "conclave/v1/link_updates.pb.h"
+#include "conclave/internal/link_updates.pb.h"
 #include "controller/core/base/change.h"
 
 namespace conclave::controller {

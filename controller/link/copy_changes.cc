@@ -15,8 +15,8 @@
 #include "common/data/metadata/link_state.h"
 #include "common/data/metadata/partition.h"
 #include "common/data/metadata/topic.h"
+#include "conclave/internal/metadata_records.pb.h"
 #include "conclave/v1/link_reports.pb.h"
-#include "conclave/v1/metadata_records.pb.h"
 
 namespace conclave::controller {
 namespace {

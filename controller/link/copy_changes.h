@@ -3,8 +3,8 @@
 
 #include "absl/status/statusor.h"
 #include "common/data/metadata/image.h"
-#include "conclave/v1/link_records.pb.h"
-#include "conclave/v1/link_updates.pb.h"
+#include "conclave/internal/link_updates.pb.h"
+#include "conclave/v1/link_types.pb.h"
 #include "controller/core/base/change.h"
 
 namespace conclave::controller {

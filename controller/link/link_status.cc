@@ -11,8 +11,9 @@
 #include "common/data/link/linked_topics.h"
 #include "common/data/metadata/link_state.h"
 #include "common/data/metadata/partition.h"
-#include "conclave/v1/link_records.pb.h"
+#include "conclave/internal/link_records.pb.h"
 #include "conclave/v1/link_reports.pb.h"
+#include "conclave/v1/link_types.pb.h"
 #include "controller/link/link_health.h"
 
 namespace conclave::controller {

@@ -3,9 +3,9 @@
 
 #include "absl/status/status.h"
 #include "common/data/metadata/image.h"
+#include "conclave/internal/link_updates.pb.h"
 #include "conclave/v1/admin.pb.h"
-#include "conclave/v1/link_records.pb.h"
-#include "conclave/v1/link_updates.pb.h"
+#include "conclave/v1/link_types.pb.h"
 #include "controller/core/base/change.h"
 #include "controller/core/base/replica_reports.h"
 

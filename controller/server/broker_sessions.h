@@ -10,7 +10,7 @@
 #include "absl/status/statusor.h"
 #include "common/base/types/ids.h"
 #include "common/network/rpc/server.h"
-#include "conclave/v1/controller.pb.h"
+#include "conclave/internal/controller.pb.h"
 
 namespace conclave::controller {
 

@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "common/node/probe/node_probe.h"
+#include "conclave/internal/controller.pb.h"
 
 namespace conclave::controller {
 namespace {

@@ -6,8 +6,8 @@
 
 #include "common/base/metrics/metric_samples.h"
 #include "common/data/metadata/image.h"
+#include "conclave/internal/metadata_records.pb.h"
 #include "conclave/v1/balance.pb.h"
-#include "conclave/v1/metadata_records.pb.h"
 
 namespace conclave::controller {
 

@@ -20,7 +20,7 @@
 #include "common/network/rpc/server.h"
 #include "common/network/transport/transport.h"
 #include "common/security/access/node_gate.h"
-#include "conclave/v1/controller.pb.h"
+#include "conclave/internal/controller.pb.h"
 #include "conclave/v1/health.pb.h"
 #include "controller/core/controller_core.h"
 #include "controller/server/controller_metrics.h"

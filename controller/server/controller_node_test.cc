@@ -14,6 +14,7 @@
 #include "common/testing/sim/sim_clock.h"
 #include "common/testing/sim/sim_executor.h"
 #include "common/testing/sim/sim_scheduler.h"
+#include "conclave/internal/controller.pb.h"
 #include "raft/core/bootstrap.h"
 
 namespace conclave::controller {

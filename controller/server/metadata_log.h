@@ -7,7 +7,7 @@
 #include "absl/status/statusor.h"
 #include "common/data/metadata/position.h"
 #include "common/data/metadata/security_metadata.h"
-#include "conclave/v1/controller.pb.h"
+#include "conclave/internal/controller.pb.h"
 #include "raft/node/raft_node.h"
 
 namespace conclave::controller {

@@ -13,7 +13,7 @@
 #include "common/data/metadata/image.h"
 #include "common/data/metadata/position.h"
 #include "common/network/rpc/server.h"
-#include "conclave/v1/controller.pb.h"
+#include "conclave/internal/controller.pb.h"
 
 namespace conclave::controller {
 

@@ -10,6 +10,7 @@
 #include "common/network/rpc/call_nodes.h"
 #include "common/network/rpc/client.h"
 #include "common/network/rpc/controller_methods.h"
+#include "conclave/internal/controller.pb.h"
 
 namespace conclave::controller {
 

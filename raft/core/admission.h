@@ -4,7 +4,7 @@
 #include <optional>
 #include <vector>
 
-#include "conclave/v1/raft.pb.h"
+#include "conclave/internal/raft.pb.h"
 #include "raft/core/config.h"
 #include "raft/core/rejection.h"
 #include "raft/core/types.h"

@@ -12,7 +12,7 @@
 #include "absl/status/statusor.h"
 #include "common/base/random/random.h"
 #include "common/base/types/time.h"
-#include "conclave/v1/raft.pb.h"
+#include "conclave/internal/raft.pb.h"
 #include "raft/core/admission.h"
 #include "raft/core/bootstrap.h"
 #include "raft/core/config.h"

@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include "conclave/v1/raft.pb.h"
+#include "conclave/internal/raft.pb.h"
 #include "raft/core/reads.h"
 #include "raft/core/rejection.h"
 #include "raft/core/snapshot.h"

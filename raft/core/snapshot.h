@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "conclave/v1/raft.pb.h"
+#include "conclave/internal/raft.pb.h"
 #include "raft/core/types.h"
 #include "raft/core/voter_set.h"
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <tuple>
 
-#include "conclave/v1/raft.pb.h"
+#include "conclave/internal/raft.pb.h"
 #include "raft/core/snapshot.h"
 
 namespace conclave::raft {

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "conclave/v1/raft.pb.h"
+#include "conclave/internal/raft.pb.h"
 #include "raft/core/snapshot.h"
 
 namespace conclave::raft {

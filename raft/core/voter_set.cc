@@ -5,7 +5,7 @@
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
-#include "conclave/v1/raft.pb.h"
+#include "conclave/internal/raft.pb.h"
 
 namespace conclave::raft {
 

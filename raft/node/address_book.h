@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "common/base/types/time.h"
-#include "conclave/v1/raft.pb.h"
+#include "conclave/internal/raft.pb.h"
 #include "raft/core/types.h"
 #include "raft/core/voter_set.h"
 

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "conclave/v1/raft.pb.h"
+#include "conclave/internal/raft.pb.h"
 
 namespace conclave::raft {
 

@@ -7,7 +7,7 @@
 #include "common/base/bytes/crc32c.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
-#include "conclave/v1/raft.pb.h"
+#include "conclave/internal/raft.pb.h"
 
 namespace conclave::raft::codec {
 namespace {

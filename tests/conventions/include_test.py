@@ -32,7 +32,7 @@ COMMON = [
 ]
 
 # Messages, but no services.
-MESSAGES = [r"conclave/v1/(?!\w+_service)\w+\.pb\.h"]
+MESSAGES = [r"conclave/(v1|internal)/(?!\w+_service)\w+\.pb\.h"]
 
 CORES = {
     "raft/core": [r"raft/core/.*\.h"],
@@ -99,7 +99,7 @@ class IncludeTest(unittest.TestCase):
         allowed = [re.compile(p + "$") for p in LIBRARIES + COMMON + MESSAGES]
         for header in ("thread", "mutex", "chrono", "fstream", "iostream", "random", "atomic",
                        "grpcpp/grpcpp.h", "rocksdb/db.h", "unistd.h", "absl/time/time.h",
-                       "absl/synchronization/mutex.h", "conclave/v1/raft_service.pb.h",
+                       "absl/synchronization/mutex.h", "conclave/internal/raft_service.pb.h",
                        "common/base/executor/executor.h", "common/network/transport/transport.h"):
             self.assertFalse(
                 header in STANDARD or any(p.match(header) for p in allowed), header)

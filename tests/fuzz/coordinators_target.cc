@@ -3,8 +3,8 @@
 #include "broker/group/image.h"
 #include "broker/transaction/transaction.h"
 #include "common/base/error/status_macros.h"
-#include "conclave/v1/group_records.pb.h"
-#include "conclave/v1/transaction_records.pb.h"
+#include "conclave/internal/group_records.pb.h"
+#include "conclave/internal/transaction_records.pb.h"
 #include "tests/fuzz/targets.h"
 
 namespace conclave::fuzz {

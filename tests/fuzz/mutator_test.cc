@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "conclave/v1/journal.pb.h"
+#include "conclave/internal/journal.pb.h"
 #include "tests/fuzz/records.h"
 
 namespace conclave::fuzz {

@@ -23,7 +23,7 @@ Field = descriptor_pb2.FieldDescriptorProto
 def describe(proto_dir):
     """Returns the messages, enums and methods of all .proto files, by name. Fields and enum values
     are listed by number."""
-    sources = sorted(os.path.relpath(path, proto_dir) for path in glob.glob(f"{proto_dir}/conclave/v1/*.proto"))
+    sources = sorted(os.path.relpath(path, proto_dir) for path in glob.glob(f"{proto_dir}/conclave/*/*.proto"))
     with tempfile.NamedTemporaryFile() as output:
         subprocess.run(["protoc", "--include_imports", f"--descriptor_set_out={output.name}", *sources],
                        cwd=proto_dir, check=True)
@@ -38,8 +38,10 @@ def describe(proto_dir):
             continue
         _add_types("", file.message_type, file.enum_type, marks, described["types"])
         for service in file.service:
+            # peer_service.proto explains why these two services share their paths.
+            path = service.name.replace("LinkPeerService", "LinkService")
             for method in service.method:
-                described["methods"][f"{service.name}/{method.name}"] = " -> ".join(
+                described["methods"][f"{path}/{method.name}"] = " -> ".join(
                     "stream " * is_stream + _short(name) for is_stream, name in
                     ((method.client_streaming, method.input_type), (method.server_streaming, method.output_type)))
     return described

@@ -10,7 +10,7 @@
 #include "absl/status/status.h"
 #include "broker/bucket/format/object_name.h"
 #include "common/base/types/ids.h"
-#include "conclave/v1/tier_records.pb.h"
+#include "conclave/internal/tier_records.pb.h"
 
 namespace conclave::bucket {
 

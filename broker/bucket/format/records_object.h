@@ -13,7 +13,7 @@
 #include "common/base/buffer/buffer.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
-#include "conclave/v1/tier_records.pb.h"
+#include "conclave/internal/tier_records.pb.h"
 
 namespace conclave::bucket {
 

@@ -7,7 +7,7 @@
 
 #include "common/base/error/error.h"
 #include "common/network/bucket/bucket_error.h"
-#include "conclave/v1/tier_records.pb.h"
+#include "conclave/internal/tier_records.pb.h"
 
 namespace conclave::bucket {
 namespace {

@@ -20,7 +20,7 @@
 #include "common/data/metadata/partition.h"
 #include "common/network/bucket/ownership.h"
 #include "common/network/bucket/testing/bucket_world.h"
-#include "conclave/v1/tier_records.pb.h"
+#include "conclave/internal/tier_records.pb.h"
 
 namespace conclave::bucket {
 

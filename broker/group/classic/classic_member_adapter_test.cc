@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "broker/group/classic/consumer_harness.h"
+#include "conclave/internal/transaction_peer.pb.h"
 
 namespace conclave::group {
 namespace {

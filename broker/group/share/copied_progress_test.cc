@@ -4,7 +4,8 @@
 
 #include "broker/group/share/share_harness.h"
 #include "common/data/metadata/link_state.h"
-#include "conclave/v1/link_records.pb.h"
+#include "conclave/internal/link_records.pb.h"
+#include "conclave/internal/link_updates.pb.h"
 
 namespace conclave::group {
 namespace {

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "broker/group/share/share_harness.h"
+#include "conclave/internal/link_updates.pb.h"
 
 namespace conclave::group {
 namespace {

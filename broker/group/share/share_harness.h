@@ -15,6 +15,7 @@
 #include "broker/share/progress_protos.h"
 #include "common/base/error/error.h"
 #include "common/base/types/ids.h"
+#include "conclave/internal/share_peer.pb.h"
 #include "conclave/v1/share.pb.h"
 
 namespace conclave::group {

@@ -6,7 +6,7 @@
 #include "broker/group/group_runtime.h"
 #include "broker/group/types.h"
 #include "common/base/random/random.h"
-#include "conclave/v1/share.pb.h"
+#include "conclave/internal/share_peer.pb.h"
 
 namespace conclave::group {
 

@@ -8,7 +8,7 @@
 #include "broker/share/progress_protos.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/types/ids.h"
-#include "conclave/v1/group_records.pb.h"
+#include "conclave/internal/group_records.pb.h"
 
 namespace conclave::group {
 namespace {

@@ -2,7 +2,7 @@
 #define CONCLAVE_BROKER_LINK_CONNECTION_LOGIN_CHECK_H_
 
 #include "absl/status/status.h"
-#include "conclave/v1/link_records.pb.h"
+#include "conclave/v1/link_types.pb.h"
 
 namespace conclave::link {
 

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "absl/status/statusor.h"
-#include "conclave/v1/security_records.pb.h"
+#include "conclave/v1/security_types.pb.h"
 
 namespace conclave::link {
 

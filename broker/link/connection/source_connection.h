@@ -15,7 +15,7 @@
 #include "common/base/executor/future.h"
 #include "common/base/executor/lifetime.h"
 #include "common/data/kafka/frame.h"
-#include "conclave/v1/link_records.pb.h"
+#include "conclave/v1/link_types.pb.h"
 
 namespace conclave::link {
 

@@ -12,7 +12,7 @@
 #include "common/base/buffer/buffer.h"
 #include "common/base/types/time.h"
 #include "common/data/kafka/api_key.h"
-#include "conclave/v1/link_records.pb.h"
+#include "conclave/v1/link_types.pb.h"
 
 namespace conclave::link {
 

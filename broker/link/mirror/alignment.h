@@ -4,7 +4,7 @@
 #include "absl/status/statusor.h"
 #include "broker/link/mirror/source_and_mirror.h"
 #include "common/base/executor/future.h"
-#include "conclave/v1/link_records.pb.h"
+#include "conclave/internal/link_records.pb.h"
 
 namespace conclave::link {
 

@@ -8,7 +8,7 @@
 #include "common/base/types/ids.h"
 #include "common/base/types/strong_int.h"
 #include "common/data/record/batch_check.h"
-#include "conclave/v1/link_records.pb.h"
+#include "conclave/internal/link_records.pb.h"
 
 namespace conclave::link {
 

@@ -23,7 +23,7 @@
 #include "common/base/types/strong_int.h"
 #include "common/base/types/time.h"
 #include "common/data/metadata/link_state.h"
-#include "conclave/v1/link_records.pb.h"
+#include "conclave/internal/link_records.pb.h"
 #include "conclave/v1/link_reports.pb.h"
 
 namespace conclave::link {

@@ -30,7 +30,7 @@
 #include "common/data/metadata/acl.h"
 #include "common/data/metadata/topic.h"
 #include "conclave/v1/link_reports.pb.h"
-#include "conclave/v1/security_records.pb.h"
+#include "conclave/v1/security_types.pb.h"
 
 namespace conclave::link {
 namespace {

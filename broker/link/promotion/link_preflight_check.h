@@ -18,7 +18,7 @@
 #include "common/data/metadata/image.h"
 #include "common/data/record/record_check.h"
 #include "conclave/v1/link.pb.h"
-#include "conclave/v1/link_records.pb.h"
+#include "conclave/v1/link_types.pb.h"
 
 namespace conclave::link {
 

@@ -25,8 +25,8 @@
 #include "common/data/link/name_filter.h"
 #include "common/data/metadata/acl.h"
 #include "common/data/metadata/link_state.h"
-#include "conclave/v1/link_updates.pb.h"
-#include "conclave/v1/security_records.pb.h"
+#include "conclave/internal/link_updates.pb.h"
+#include "conclave/v1/security_types.pb.h"
 #include "glog/logging.h"
 
 namespace conclave::link {

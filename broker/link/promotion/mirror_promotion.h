@@ -21,7 +21,7 @@
 #include "common/base/types/strong_int.h"
 #include "common/data/link/linked_topics.h"
 #include "conclave/v1/link.pb.h"
-#include "conclave/v1/link_records.pb.h"
+#include "conclave/v1/link_types.pb.h"
 
 namespace conclave::link {
 

@@ -13,7 +13,7 @@
 #include "common/base/executor/future.h"
 #include "common/base/types/strong_int.h"
 #include "common/data/metadata/topic.h"
-#include "conclave/v1/security_records.pb.h"
+#include "conclave/v1/security_types.pb.h"
 
 namespace conclave::link {
 

@@ -12,7 +12,7 @@
 #include "common/base/types/strong_int.h"
 #include "common/data/metadata/acl_set.h"
 #include "conclave/v1/access.pb.h"
-#include "conclave/v1/security_records.pb.h"
+#include "conclave/v1/security_types.pb.h"
 
 namespace conclave::link {
 

@@ -7,8 +7,8 @@
 #include "common/data/link/linked_topics.h"
 #include "common/data/link/name_filter.h"
 #include "common/data/metadata/image.h"
-#include "conclave/v1/group.pb.h"
-#include "conclave/v1/security_records.pb.h"
+#include "conclave/internal/link_updates.pb.h"
+#include "conclave/v1/security_types.pb.h"
 
 namespace conclave::link {
 namespace {

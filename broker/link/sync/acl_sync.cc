@@ -16,9 +16,9 @@
 #include "common/data/metadata/acl.h"
 #include "common/data/metadata/acl_set.h"
 #include "common/data/metadata/image.h"
-#include "conclave/v1/link_records.pb.h"
-#include "conclave/v1/link_updates.pb.h"
-#include "conclave/v1/security_records.pb.h"
+#include "conclave/internal/link_updates.pb.h"
+#include "conclave/v1/link_types.pb.h"
+#include "conclave/v1/security_types.pb.h"
 
 namespace conclave::link {
 namespace {

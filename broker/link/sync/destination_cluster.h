@@ -13,10 +13,9 @@
 #include "common/base/types/strong_int.h"
 #include "common/data/metadata/image.h"
 #include "common/data/metadata/partition.h"
-#include "conclave/v1/group.pb.h"
-#include "conclave/v1/link_records.pb.h"
+#include "conclave/internal/link_updates.pb.h"
 #include "conclave/v1/link_reports.pb.h"
-#include "conclave/v1/link_updates.pb.h"
+#include "conclave/v1/link_types.pb.h"
 
 namespace conclave::link {
 

@@ -9,7 +9,7 @@
 #include "common/base/error/coroutine_macros.h"
 #include "common/base/types/ids.h"
 #include "common/data/link/name_filter.h"
-#include "conclave/v1/group.pb.h"
+#include "conclave/internal/link_updates.pb.h"
 
 namespace conclave::link {
 namespace {

@@ -13,7 +13,7 @@
 #include "common/base/types/ids.h"
 #include "common/data/metadata/partition.h"
 #include "common/data/record/batch_header.h"
-#include "conclave/v1/link_records.pb.h"
+#include "conclave/internal/link_records.pb.h"
 
 namespace conclave::link {
 namespace {

@@ -18,7 +18,7 @@
 #include "common/data/link/linked_topics.h"
 #include "common/data/link/name_filter.h"
 #include "common/data/metadata/topic.h"
-#include "conclave/v1/link_updates.pb.h"
+#include "conclave/internal/link_updates.pb.h"
 
 namespace conclave::link {
 namespace {

@@ -12,7 +12,7 @@
 #include "common/base/executor/future.h"
 #include "common/base/types/strong_int.h"
 #include "common/data/metadata/image.h"
-#include "conclave/v1/link_records.pb.h"
+#include "conclave/v1/link_types.pb.h"
 
 namespace conclave::link {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "conclave/v1/link_records.pb.h"
+#include "conclave/v1/link_types.pb.h"
 
 struct ssl_ctx_st;
 

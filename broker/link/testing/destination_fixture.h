@@ -17,6 +17,7 @@
 #include "common/data/feature/release.h"
 #include "common/data/metadata/image.h"
 #include "common/data/metadata/testing.h"
+#include "conclave/internal/link_updates.pb.h"
 
 namespace conclave::link {
 

@@ -2,7 +2,7 @@
 #define CONCLAVE_BROKER_PARTITION_REPLICA_REMEMBERED_PRODUCERS_H_
 
 #include "broker/log/derived/producer_state.h"
-#include "conclave/v1/replication.pb.h"
+#include "conclave/internal/replication.pb.h"
 
 namespace conclave::broker {
 

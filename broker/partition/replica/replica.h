@@ -32,7 +32,7 @@
 #include "common/base/types/ids.h"
 #include "common/data/config/topic_config.h"
 #include "common/data/metadata/partition.h"
-#include "conclave/v1/replication.pb.h"
+#include "conclave/internal/replication.pb.h"
 
 namespace conclave::broker {
 

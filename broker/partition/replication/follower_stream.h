@@ -27,13 +27,13 @@
 #include "common/data/metadata/image.h"
 #include "common/network/rpc/replication_payloads.h"
 #include "common/network/rpc/server.h"
-#include "conclave/v1/replication.pb.h"
+#include "conclave/internal/replication.pb.h"
 
 namespace conclave::broker {
 
-// The leader's end of one replication stream (proto/conclave/v1/replication.proto). It answers the
-// positions of a follower's broker, sends records, and handles acknowledgements, for all partitions
-// that this broker leads and the other broker follows.
+// The leader's end of one replication stream (proto/conclave/internal/replication.proto). It
+// answers the positions of a follower's broker, sends records, and handles acknowledgements, for
+// all partitions that this broker leads and the other broker follows.
 //
 // Not thread-safe; use it on the shard's executor.
 class FollowerStream : private MessageHandler<v1::FollowerMessage> {

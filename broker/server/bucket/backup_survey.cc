@@ -13,9 +13,9 @@
 #include "common/data/bucket/metadata_backup.h"
 #include "common/data/metadata/bucket_state.h"
 #include "common/data/metadata/partition.h"
+#include "conclave/internal/tier_records.pb.h"
 #include "conclave/v1/errors.pb.h"
-#include "conclave/v1/security_records.pb.h"
-#include "conclave/v1/tier_records.pb.h"
+#include "conclave/v1/security_types.pb.h"
 
 namespace conclave::broker {
 namespace {

@@ -5,6 +5,7 @@
 #include "common/base/executor/future.h"
 #include "common/data/metadata/image.h"
 #include "common/network/bucket/bucket_client.h"
+#include "conclave/internal/bucket_peer.pb.h"
 #include "conclave/v1/bucket.pb.h"
 
 namespace conclave::broker {

@@ -8,9 +8,10 @@
 #include "broker/bucket/testing/tier_world.h"
 #include "common/base/error/error.h"
 #include "common/data/metadata/image.h"
+#include "conclave/internal/bucket_peer.pb.h"
+#include "conclave/internal/tier_records.pb.h"
 #include "conclave/v1/bucket.pb.h"
 #include "conclave/v1/errors.pb.h"
-#include "conclave/v1/tier_records.pb.h"
 #include "gtest/gtest.h"
 
 namespace conclave::broker {

@@ -16,9 +16,10 @@
 #include "common/data/metadata/partition_tier.h"
 #include "common/network/bucket/bucket_error.h"
 #include "common/network/bucket/ownership.h"
+#include "conclave/internal/bucket_peer.pb.h"
 #include "conclave/v1/bucket.pb.h"
+#include "conclave/v1/cluster_types.pb.h"
 #include "conclave/v1/errors.pb.h"
-#include "conclave/v1/metadata_records.pb.h"
 #include "glog/logging.h"
 
 namespace conclave::broker {

@@ -10,7 +10,7 @@
 #include "common/data/bucket/tier_commit.h"
 #include "common/data/metadata/partition.h"
 #include "common/network/rpc/failover_caller.h"
-#include "conclave/v1/bucket.pb.h"
+#include "conclave/internal/bucket_peer.pb.h"
 
 namespace conclave::broker {
 

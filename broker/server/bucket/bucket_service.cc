@@ -9,8 +9,8 @@
 #include "common/network/rpc/replication_methods.h"
 #include "common/network/rpc/request_context.h"
 #include "common/network/rpc/responder.h"
+#include "conclave/v1/cluster_types.pb.h"
 #include "conclave/v1/errors.pb.h"
-#include "conclave/v1/metadata_records.pb.h"
 #include "glog/logging.h"
 
 namespace conclave::broker {

@@ -31,8 +31,8 @@
 #include "common/network/bucket/probe.h"
 #include "common/network/rpc/call_nodes.h"
 #include "common/network/rpc/replication_methods.h"
+#include "conclave/v1/cluster_types.pb.h"
 #include "conclave/v1/errors.pb.h"
-#include "conclave/v1/metadata_records.pb.h"
 
 namespace conclave::broker {
 namespace {

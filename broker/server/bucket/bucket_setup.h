@@ -19,6 +19,7 @@
 #include "common/data/metadata/partition.h"
 #include "common/network/bucket/bucket_client.h"
 #include "common/network/transport/transport.h"
+#include "conclave/internal/bucket_peer.pb.h"
 #include "conclave/v1/bucket.pb.h"
 
 namespace conclave::broker {

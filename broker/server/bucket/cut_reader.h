@@ -12,7 +12,7 @@
 #include "common/data/metadata/image.h"
 #include "common/network/rpc/method.h"
 #include "common/network/transport/transport.h"
-#include "conclave/v1/bucket.pb.h"
+#include "conclave/internal/bucket_peer.pb.h"
 
 namespace conclave::broker {
 

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "common/data/metadata/testing.h"
+#include "conclave/internal/bucket_peer.pb.h"
 
 namespace conclave::broker {
 namespace {

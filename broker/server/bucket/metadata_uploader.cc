@@ -9,7 +9,7 @@
 #include "common/base/error/coroutine_macros.h"
 #include "common/data/bucket/metadata_backup.h"
 #include "common/network/bucket/ownership.h"
-#include "conclave/v1/tier_records.pb.h"
+#include "conclave/internal/tier_records.pb.h"
 
 namespace conclave::broker {
 

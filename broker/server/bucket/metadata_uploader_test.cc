@@ -16,8 +16,9 @@
 #include "common/network/bucket/bucket_error.h"
 #include "common/network/bucket/ownership.h"
 #include "common/network/bucket/testing/bucket_world.h"
+#include "conclave/internal/metadata_records.pb.h"
+#include "conclave/v1/cluster_types.pb.h"
 #include "conclave/v1/errors.pb.h"
-#include "conclave/v1/metadata_records.pb.h"
 #include "gtest/gtest.h"
 
 namespace conclave::broker {

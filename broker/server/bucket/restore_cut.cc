@@ -19,6 +19,7 @@
 #include "common/data/metadata/topic_name.h"
 #include "common/network/bucket/bucket_client.h"
 #include "common/network/bucket/bucket_error.h"
+#include "conclave/internal/metadata_records.pb.h"
 
 namespace conclave::broker {
 namespace {

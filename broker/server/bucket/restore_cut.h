@@ -5,6 +5,7 @@
 #include "common/base/executor/future.h"
 #include "common/network/bucket/bucket_client.h"
 #include "common/network/bucket/ownership.h"
+#include "conclave/internal/bucket_peer.pb.h"
 #include "conclave/v1/bucket.pb.h"
 
 namespace conclave::broker {

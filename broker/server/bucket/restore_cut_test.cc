@@ -9,6 +9,7 @@
 #include "common/base/error/error.h"
 #include "common/base/types/ids.h"
 #include "common/network/bucket/testing/bucket_world.h"
+#include "conclave/internal/bucket_peer.pb.h"
 
 namespace conclave::broker {
 namespace {

@@ -9,8 +9,8 @@
 #include "common/base/executor/task_host.h"
 #include "common/base/types/time.h"
 #include "common/data/record/batch_header.h"
+#include "conclave/internal/tier_records.pb.h"
 #include "conclave/v1/errors.pb.h"
-#include "conclave/v1/tier_records.pb.h"
 
 namespace conclave::broker {
 namespace {

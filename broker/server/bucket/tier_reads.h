@@ -15,8 +15,8 @@
 #include "common/base/executor/future.h"
 #include "common/base/types/ids.h"
 #include "common/data/metadata/partition.h"
+#include "conclave/internal/metadata_records.pb.h"
 #include "conclave/v1/fetch.pb.h"
-#include "conclave/v1/metadata_records.pb.h"
 
 namespace conclave::broker {
 

@@ -37,7 +37,7 @@
 #include "common/network/bucket/bucket_client.h"
 #include "common/network/bucket/bucket_error.h"
 #include "common/network/bucket/ownership.h"
-#include "conclave/v1/metadata_records.pb.h"
+#include "conclave/internal/metadata_records.pb.h"
 
 namespace conclave::broker {
 namespace {

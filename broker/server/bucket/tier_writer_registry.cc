@@ -11,6 +11,7 @@
 #include "common/data/metadata/partition_tier.h"
 #include "common/network/bucket/bucket_client.h"
 #include "common/network/bucket/bucket_error.h"
+#include "conclave/internal/bucket_peer.pb.h"
 #include "conclave/v1/errors.pb.h"
 #include "glog/logging.h"
 

@@ -18,7 +18,8 @@
 #include "common/data/metadata/image.h"
 #include "common/data/metadata/partition.h"
 #include "common/network/bucket/ownership.h"
-#include "conclave/v1/metadata_records.pb.h"
+#include "conclave/internal/metadata_records.pb.h"
+#include "conclave/v1/cluster_types.pb.h"
 
 namespace conclave::broker {
 

@@ -6,7 +6,7 @@
 #include "common/base/error/error.h"
 #include "common/data/metadata/offsets_topic.h"
 #include "common/data/record/transaction_marker.h"
-#include "common/network/rpc/transaction_methods.h"
+#include "common/network/rpc/peer_methods.h"
 
 namespace conclave::broker {
 namespace {
@@ -62,7 +62,7 @@ void InterBrokerClient::Verify(v1::VerifyTransactionRequest request,
   executor_.CheckCurrent();
   request.set_metadata_index(static_cast<int64_t>(image_.position().index.value()));
   const auto coordinator = CoordinatorOf(kTransactionStateTopic, request.transactional_id());
-  Call(coordinator, transaction_methods::kVerifyTransaction, std::move(request),
+  Call(coordinator, peer_methods::kVerifyTransaction, std::move(request),
        [done](const absl::StatusOr<v1::VerifyTransactionResponse>& result) {
          if (result.ok() || IsVerdict(result.status())) return done(result);
          done(MakeError(v1::COORDINATOR_NOT_AVAILABLE,

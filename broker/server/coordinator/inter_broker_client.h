@@ -14,7 +14,7 @@
 #include "common/data/metadata/image.h"
 #include "common/network/rpc/client.h"
 #include "common/network/transport/transport.h"
-#include "conclave/v1/transaction.pb.h"
+#include "conclave/internal/transaction_peer.pb.h"
 
 namespace conclave::broker {
 

@@ -20,11 +20,13 @@
 #include "common/base/executor/future_group.h"
 #include "common/data/config/group_config.h"
 #include "common/network/rpc/group_methods.h"
-#include "common/network/rpc/link_methods.h"
+#include "common/network/rpc/peer_methods.h"
 #include "common/network/rpc/replication_methods.h"
 #include "common/network/rpc/request_account.h"
 #include "common/network/rpc/share_methods.h"
-#include "common/network/rpc/transaction_methods.h"
+#include "conclave/internal/bucket_peer.pb.h"
+#include "conclave/internal/share_peer.pb.h"
+#include "conclave/internal/transaction_peer.pb.h"
 
 namespace conclave::broker {
 namespace {
@@ -479,8 +481,8 @@ void GroupService::AddShareMethods(MethodTable& table) {
           &group::GroupCoordinator::DescribeShareOffsets);
   AddCall(table, share_methods::kResetShareOffsets, &group::ShareOffsetAdmin::Reset);
   AddCall(table, share_methods::kDeleteShareOffsets, &group::ShareOffsetAdmin::Delete);
-  AddCall(table, share_methods::kClaimShareProgress, &group::ShareProgressStore::Claim);
-  AddCall(table, share_methods::kStoreShareProgress, &group::ShareProgressStore::Store);
+  AddCall(table, peer_methods::kClaimShareProgress, &group::ShareProgressStore::Claim);
+  AddCall(table, peer_methods::kStoreShareProgress, &group::ShareProgressStore::Store);
 }
 
 void GroupService::AddMethods(MethodTable& table) {
@@ -507,12 +509,11 @@ void GroupService::AddMethods(MethodTable& table) {
   AddCall(table, group_methods::kClassicHeartbeat, &group::ClassicCoordinator::Heartbeat);
   AddCall(table, group_methods::kLeaveGroup, &group::ClassicCoordinator::LeaveGroup);
   AddCall(table, group_methods::kCommitOffsets, &group::OffsetCommitHandler::CommitOffsets);
-  AddCall(table, link_methods::kCopyOffsets, &group::GroupCoordinator::CopyOffsets);
+  AddCall(table, peer_methods::kCopyOffsets, &group::GroupCoordinator::CopyOffsets);
   AddCall(table, group_methods::kFetchOffsets, &group::GroupCoordinator::FetchOffsets);
   AddCall(table, group_methods::kDeleteGroup, &group::GroupCleaner::DeleteGroup);
   AddCall(table, group_methods::kDeleteOffsets, &group::GroupCleaner::DeleteOffsets);
-  AddCall(table, transaction_methods::kEndGroupTransaction,
-          &group::OffsetCommitHandler::EndTransaction);
+  AddCall(table, peer_methods::kEndGroupTransaction, &group::OffsetCommitHandler::EndTransaction);
   AddShareMethods(table);
   peers_.Serve(table, replication_methods::kListGroupPositions,
                [this](const auto&) { return ListGroupPositions(coordinators_.drivers()); });

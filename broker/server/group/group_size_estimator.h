@@ -10,9 +10,11 @@
 #include "broker/group/new_partitions.h"
 #include "broker/group/topic_view.h"
 #include "broker/server/coordinator/coordinator_memory.h"
+#include "conclave/internal/link_updates.pb.h"
+#include "conclave/internal/share_peer.pb.h"
+#include "conclave/internal/transaction_peer.pb.h"
 #include "conclave/v1/group.pb.h"
 #include "conclave/v1/share.pb.h"
-#include "conclave/v1/transaction.pb.h"
 
 namespace conclave::broker {
 

@@ -4,6 +4,9 @@
 
 #include <string>
 
+#include "conclave/internal/link_updates.pb.h"
+#include "conclave/internal/share_peer.pb.h"
+
 namespace conclave::broker {
 namespace {
 

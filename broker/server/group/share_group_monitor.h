@@ -11,6 +11,7 @@
 #include "broker/server/coordinator/inter_broker_client.h"
 #include "broker/server/group/share_group_health.h"
 #include "broker/server/group/share_survey.h"
+#include "conclave/internal/share_peer.pb.h"
 #include "conclave/v1/health.pb.h"
 #include "conclave/v1/share.pb.h"
 

@@ -16,7 +16,8 @@
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
 #include "common/network/rpc/fetch_payloads.h"
-#include "common/network/rpc/share_methods.h"
+#include "common/network/rpc/peer_methods.h"
+#include "conclave/internal/share_peer.pb.h"
 #include "conclave/v1/share.pb.h"
 
 namespace conclave::broker {
@@ -41,7 +42,7 @@ class ShareSurvey : public std::enable_shared_from_this<ShareSurvey> {
     for (const auto& [leader, indexes] : ByLeader(started)) {
       Ask(leader, fetch_methods::kListOffsets, OffsetQuery(indexes, v1::OFFSET_SPEC_LATEST),
           indexes, bounds_, calls);
-      Ask(leader, share_methods::kInspectSharePartitions, Inspection(indexes), indexes, in_memory_,
+      Ask(leader, peer_methods::kInspectSharePartitions, Inspection(indexes), indexes, in_memory_,
           calls);
       AskForTruncations(leader, indexes, calls);
     }

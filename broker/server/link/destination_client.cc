@@ -11,8 +11,9 @@
 #include "common/data/metadata/offsets_topic.h"
 #include "common/data/metadata/topic.h"
 #include "common/network/rpc/controller_methods.h"
-#include "common/network/rpc/link_methods.h"
+#include "common/network/rpc/peer_methods.h"
 #include "common/network/rpc/replication_methods.h"
+#include "conclave/internal/bucket_peer.pb.h"
 #include "conclave/v1/link_reports.pb.h"
 
 namespace conclave::broker {
@@ -65,7 +66,7 @@ Future<link::MirrorReports> DestinationClient::DescribeCopies(uint64_t link,
   }
   std::vector<Future<absl::StatusOr<v1::DescribeCopiesResponse>>> calls;
   for (const std::string& endpoint : ActiveEndpoints())
-    calls.push_back(Call(endpoint, link_methods::kDescribeCopies, request));
+    calls.push_back(Call(endpoint, peer_methods::kDescribeCopies, request));
   v1::DescribeCopiesResponse all;
   for (auto& call : calls) all.MergeFrom((co_await call).value_or(v1::DescribeCopiesResponse()));
   link::MirrorReports reports;
@@ -88,7 +89,7 @@ Future<absl::StatusOr<v1::CopyOffsetsResponse>> DestinationClient::CopyOffsets(
   if (const Broker* self = image().FindBroker(self_); !coordinator.ok() && self != nullptr)
     coordinator = self->endpoint;
   CO_ASSIGN_OR_RETURN(auto response,
-                      co_await Call(coordinator, link_methods::kCopyOffsets, request));
+                      co_await Call(coordinator, peer_methods::kCopyOffsets, request));
   if (response.offsets_size() == request.offsets_size()) co_return response;
   co_return MakeError(v1::UNKNOWN_SERVER_ERROR, "the coordinator's answer lacks an offset");
 }
@@ -148,7 +149,7 @@ Future<std::optional<v1::LinkLogin>> DestinationClient::FindLogin(uint64_t id) {
   v1::GetLinkLoginRequest request;
   request.set_login_id(id);
   for (const std::string& endpoint : ActiveEndpoints()) {
-    const auto response = co_await Call(endpoint, link_methods::kGetLinkLogin, request);
+    const auto response = co_await Call(endpoint, peer_methods::kGetLinkLogin, request);
     if (response.ok()) co_return response->login();
   }
   co_return std::nullopt;
@@ -157,7 +158,7 @@ Future<std::optional<v1::LinkLogin>> DestinationClient::FindLogin(uint64_t id) {
 Future<absl::StatusOr<v1::VerifyLinkResponse>> DestinationClient::Verify(
     PartitionId id, v1::VerifyLinkRequest request) {
   CO_ASSIGN_OR_RETURN(const auto response,
-                      co_await Call(peers_.LeaderOf(id), link_methods::kCompareCopy, request,
+                      co_await Call(peers_.LeaderOf(id), peer_methods::kCompareCopy, request,
                                     Duration::Seconds(25)));
   if (response.has_result()) co_return response.result();
   co_return MakeError(v1::NOT_READY, request.topic(), "-", request.partition(),

@@ -20,10 +20,9 @@
 #include "common/data/metadata/image.h"
 #include "common/data/metadata/partition.h"
 #include "common/network/rpc/failover_caller.h"
-#include "conclave/v1/group.pb.h"
+#include "conclave/internal/link_updates.pb.h"
 #include "conclave/v1/link.pb.h"
-#include "conclave/v1/link_records.pb.h"
-#include "conclave/v1/link_updates.pb.h"
+#include "conclave/v1/link_types.pb.h"
 
 namespace conclave::broker {
 

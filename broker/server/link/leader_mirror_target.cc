@@ -16,7 +16,7 @@
 #include "common/base/types/time.h"
 #include "common/data/feature/release.h"
 #include "common/data/metadata/image.h"
-#include "conclave/v1/link_updates.pb.h"
+#include "conclave/internal/link_updates.pb.h"
 #include "glog/logging.h"
 
 namespace conclave::broker {

@@ -21,7 +21,7 @@
 #include "common/data/metadata/link_state.h"
 #include "common/data/metadata/partition.h"
 #include "common/data/record/batch_check.h"
-#include "conclave/v1/link_records.pb.h"
+#include "conclave/internal/link_records.pb.h"
 
 namespace conclave::broker {
 

@@ -14,7 +14,7 @@
 #include "common/base/executor/future.h"
 #include "common/base/fs/file_system.h"
 #include "common/base/types/strong_int.h"
-#include "conclave/v1/link_records.pb.h"
+#include "conclave/v1/link_types.pb.h"
 
 namespace conclave::broker {
 

@@ -16,7 +16,7 @@
 #include "common/data/metadata/image.h"
 #include "common/data/metadata/partition.h"
 #include "common/data/metadata/topic.h"
-#include "conclave/v1/link_updates.pb.h"
+#include "conclave/internal/link_updates.pb.h"
 
 namespace conclave::broker {
 

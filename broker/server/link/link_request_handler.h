@@ -15,7 +15,7 @@
 #include "common/base/types/strong_int.h"
 #include "common/data/config/setting.h"
 #include "conclave/v1/link.pb.h"
-#include "conclave/v1/link_records.pb.h"
+#include "conclave/v1/link_types.pb.h"
 
 namespace conclave::broker {
 

@@ -10,10 +10,11 @@
 #include "common/data/config/setting.h"
 #include "common/data/config/topic_defaults.h"
 #include "common/network/rpc/link_methods.h"
+#include "common/network/rpc/peer_methods.h"
 #include "common/network/rpc/request_context.h"
 #include "common/network/rpc/responder.h"
-#include "conclave/v1/link_records.pb.h"
-#include "conclave/v1/link_updates.pb.h"
+#include "conclave/internal/link_updates.pb.h"
+#include "conclave/v1/link_types.pb.h"
 
 namespace conclave::broker {
 
@@ -67,7 +68,7 @@ void LinkService::AddMethods(MethodTable& table) {
   AddMethod(table, link_methods::kVerifyLink,
             std::bind_front(&LinkRequestHandler::Verify, &requests_));
   table.Unary(
-      link_methods::kGetLinkLogin, executor_,
+      peer_methods::kGetLinkLogin, executor_,
       [this](const v1::GetLinkLoginRequest& request, const RequestContext&,
              Responder<v1::GetLinkLoginResponse> respond) {
         if (absl::Status ours = peers_.CheckCluster(request.cluster_id()); !ours.ok())

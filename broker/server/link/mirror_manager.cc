@@ -31,12 +31,13 @@
 #include "common/data/metadata/link_state.h"
 #include "common/data/metadata/partition.h"
 #include "common/data/metadata/topic.h"
-#include "common/network/rpc/link_methods.h"
+#include "common/network/rpc/peer_methods.h"
 #include "common/network/rpc/request_context.h"
 #include "common/network/rpc/responder.h"
+#include "conclave/internal/link_records.pb.h"
+#include "conclave/internal/link_updates.pb.h"
 #include "conclave/v1/link.pb.h"
-#include "conclave/v1/link_records.pb.h"
-#include "conclave/v1/link_updates.pb.h"
+#include "conclave/v1/link_types.pb.h"
 
 namespace conclave::broker {
 
@@ -52,7 +53,7 @@ class MirrorManager::Mirrors {
   }
 
   void AddMethods(MethodTable& table) {
-    peers_.Serve(table, link_methods::kDescribeCopies, [this](const auto& request) {
+    peers_.Serve(table, peer_methods::kDescribeCopies, [this](const auto& request) {
       for (const auto& start : request.log_starts()) {
         const auto found = mirrors_.find(PartitionIdIn(start));
         if (found != mirrors_.end()) found->second.mirror->ReleaseStart(Offset(start.offset()));
@@ -62,7 +63,7 @@ class MirrorManager::Mirrors {
       return response;
     });
     table.Unary(
-        link_methods::kCompareCopy, executor_,
+        peer_methods::kCompareCopy, executor_,
         [this](v1::VerifyLinkRequest request, const RequestContext&,
                Responder<v1::CompareCopyResponse> respond) {
           tasks_.Post([this, request = std::move(request), respond]() mutable -> Future<bool> {

@@ -12,7 +12,7 @@
 #include "common/base/executor/executor.h"
 #include "common/base/executor/mutex.h"
 #include "common/base/types/strong_int.h"
-#include "conclave/v1/link_records.pb.h"
+#include "conclave/v1/link_types.pb.h"
 
 namespace conclave::broker {
 

@@ -18,7 +18,7 @@
 #include "common/network/transport/transport.h"
 #include "common/node/tls/node_tls.h"
 #include "common/security/access/node_gate.h"
-#include "conclave/v1/metadata_records.pb.h"
+#include "conclave/v1/cluster_types.pb.h"
 
 namespace conclave::broker {
 

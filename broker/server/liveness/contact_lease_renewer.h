@@ -10,7 +10,7 @@
 #include "common/base/executor/executor.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
-#include "conclave/v1/controller.pb.h"
+#include "conclave/internal/controller.pb.h"
 
 namespace conclave::broker {
 

@@ -11,8 +11,8 @@
 #include "common/base/types/time.h"
 #include "common/data/metadata/image.h"
 #include "common/network/transport/transport.h"
-#include "conclave/v1/controller.pb.h"
-#include "conclave/v1/replication.pb.h"
+#include "conclave/internal/controller.pb.h"
+#include "conclave/internal/replication.pb.h"
 
 namespace conclave::broker {
 

@@ -8,7 +8,7 @@
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
 #include "common/network/rpc/transfer_meter.h"
-#include "conclave/v1/controller.pb.h"
+#include "conclave/internal/controller.pb.h"
 
 namespace conclave::broker {
 

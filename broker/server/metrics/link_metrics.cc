@@ -7,7 +7,7 @@
 #include "common/base/types/time.h"
 #include "common/data/link/copy_reports.h"
 #include "common/data/metadata/partition.h"
-#include "conclave/v1/link_records.pb.h"
+#include "conclave/v1/link_types.pb.h"
 
 namespace conclave::broker {
 namespace {

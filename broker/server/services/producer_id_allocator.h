@@ -12,7 +12,7 @@
 #include "common/network/rpc/failover_caller.h"
 #include "common/network/rpc/responder.h"
 #include "common/network/rpc/server.h"
-#include "conclave/v1/controller.pb.h"
+#include "conclave/internal/controller.pb.h"
 #include "conclave/v1/produce.pb.h"
 
 namespace conclave::broker {

@@ -14,7 +14,7 @@
 #include "common/base/executor/executor.h"
 #include "common/data/metadata/partition.h"
 #include "common/data/record/batch_header.h"
-#include "conclave/v1/transaction.pb.h"
+#include "conclave/internal/transaction_peer.pb.h"
 
 namespace conclave::broker {
 

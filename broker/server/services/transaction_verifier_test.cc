@@ -10,6 +10,7 @@
 #include "common/testing/sim/sim_clock.h"
 #include "common/testing/sim/sim_executor.h"
 #include "common/testing/sim/sim_scheduler.h"
+#include "conclave/internal/transaction_peer.pb.h"
 
 namespace conclave::broker {
 namespace {

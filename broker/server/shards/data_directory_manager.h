@@ -17,7 +17,7 @@
 #include "broker/server/shards/stray_log_manager.h"
 #include "common/data/feature/release.h"
 #include "common/data/identity/stored_level.h"
-#include "conclave/v1/controller.pb.h"
+#include "conclave/internal/controller.pb.h"
 #include "conclave/v1/health.pb.h"
 
 namespace conclave::broker {

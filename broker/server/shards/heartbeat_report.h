@@ -2,7 +2,7 @@
 #define CONCLAVE_BROKER_SERVER_SHARDS_HEARTBEAT_REPORT_H_
 
 #include "broker/partition/disk/replica_report.h"
-#include "conclave/v1/controller.pb.h"
+#include "conclave/internal/controller.pb.h"
 
 namespace conclave::broker {
 

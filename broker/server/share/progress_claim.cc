@@ -14,8 +14,8 @@
 #include "common/base/random/backoff.h"
 #include "common/base/types/time.h"
 #include "common/network/rpc/responder.h"
+#include "conclave/internal/share_peer.pb.h"
 #include "conclave/v1/fetch.pb.h"
-#include "conclave/v1/share.pb.h"
 
 namespace conclave::broker {
 namespace {

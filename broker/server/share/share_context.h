@@ -15,8 +15,8 @@
 #include "common/base/types/ids.h"
 #include "common/data/metadata/image.h"
 #include "common/data/metadata/partition.h"
+#include "conclave/internal/share_peer.pb.h"
 #include "conclave/v1/produce.pb.h"
-#include "conclave/v1/share.pb.h"
 
 namespace conclave::broker {
 

@@ -13,7 +13,7 @@
 #include "common/base/types/strong_int.h"
 #include "common/data/metadata/partition.h"
 #include "common/network/rpc/session_account.h"
-#include "conclave/v1/share.pb.h"
+#include "conclave/internal/share_peer.pb.h"
 #include "conclave/v1/share_session.pb.h"
 
 namespace conclave::broker {

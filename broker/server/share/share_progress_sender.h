@@ -14,7 +14,7 @@
 #include "common/base/executor/lifetime.h"
 #include "common/base/types/strong_int.h"
 #include "common/data/metadata/partition.h"
-#include "conclave/v1/share.pb.h"
+#include "conclave/internal/share_peer.pb.h"
 
 namespace conclave::broker {
 

@@ -8,13 +8,14 @@
 #include "common/data/metadata/offsets_topic.h"
 #include "common/data/metadata/partition.h"
 #include "common/network/rpc/allow_all_guard.h"
+#include "common/network/rpc/peer_methods.h"
 #include "common/network/rpc/produce_methods.h"
 #include "common/network/rpc/request_context.h"
 #include "common/network/rpc/responder.h"
 #include "common/network/rpc/share_methods.h"
 #include "common/network/rpc/share_payloads.h"
+#include "conclave/internal/share_peer.pb.h"
 #include "conclave/v1/produce.pb.h"
-#include "conclave/v1/share.pb.h"
 #include "conclave/v1/share_session.pb.h"
 
 namespace conclave::broker {
@@ -23,7 +24,7 @@ void ShareService::AddMethods(MethodTable& table) {
   table.Stream<v1::ShareSessionRequest, share_methods::SessionResponse>(
       share_methods::kShareSessionWithPayloads, context_.executor(),
       std::bind_front(&ShareService::Accept, this, std::ref(table.gate())));
-  table.Unary(share_methods::kInspectSharePartitions, context_.executor(),
+  table.Unary(peer_methods::kInspectSharePartitions, context_.executor(),
               [this](const v1::InspectSharePartitionsRequest& request, const RequestContext&,
                      Responder<v1::InspectSharePartitionsResponse> respond) {
                 respond(drivers_.Inspect(request));
@@ -49,8 +50,8 @@ ShareContext ShareContextOf(FetchService& fetches, ReplicaManager& replicas,
   return {.fetch = fetches.ContextOf({.guard = std::make_shared<AllowAllGuard>()}),
           .image = replicas.image(),
           .leaderships = replicas.leaderships(),
-          .claim = at_coordinator(share_methods::kClaimShareProgress),
-          .store = at_coordinator(share_methods::kStoreShareProgress),
+          .claim = at_coordinator(peer_methods::kClaimShareProgress),
+          .store = at_coordinator(peer_methods::kStoreShareProgress),
           .produce = [&peers](v1::ProduceRequest request, auto done) {
             constexpr Duration kTimeout = Duration::Seconds(15);
             request.set_timeout_ms(static_cast<int32_t>(kTimeout.milliseconds()));

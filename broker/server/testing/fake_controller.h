@@ -17,7 +17,7 @@
 #include "common/network/rpc/server.h"
 #include "common/network/transport/memory_transport.h"
 #include "common/testing/allow_all_gate.h"
-#include "conclave/v1/controller.pb.h"
+#include "conclave/internal/controller.pb.h"
 
 namespace conclave::broker {
 

@@ -6,7 +6,8 @@
 #include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/data/metadata/offsets_topic.h"
-#include "common/network/rpc/transaction_methods.h"
+#include "common/network/rpc/peer_methods.h"
+#include "conclave/internal/transaction_peer.pb.h"
 
 namespace conclave::broker {
 namespace {
@@ -70,7 +71,7 @@ void MarkerSender::SendToLeader(const absl::StatusOr<std::string>& leader,
     partition.set_partition(id.index.value());
   }
   peers_.Call(
-      leader, transaction_methods::kWriteMarkers, std::move(request),
+      leader, peer_methods::kWriteMarkers, std::move(request),
       lifetime_.Guard([this, partitions](const absl::StatusOr<v1::WriteMarkersResponse>& response) {
         std::vector<PartitionId> failed;
         for (int i = 0; i < std::ssize(partitions); ++i) {
@@ -100,7 +101,7 @@ void MarkerSender::SendToGroup(const std::string& group) {
   request.set_transaction_number(markers_.marker.number);
   request.set_commit(markers_.marker.is_commit);
   peers_.Call(peers_.CoordinatorOf(kConsumerOffsetsTopic, group),
-              transaction_methods::kEndGroupTransaction, std::move(request),
+              peer_methods::kEndGroupTransaction, std::move(request),
               lifetime_.Guard([this, group](const auto& response) {
                 if (!response.ok()) {
                   last_error_ = absl::StrCat("group ", group, ": ", Describe(response.status()));

@@ -13,6 +13,7 @@
 #include "common/base/executor/future_group.h"
 #include "common/data/metadata/topic_name.h"
 #include "common/network/rpc/allow_all_guard.h"
+#include "common/network/rpc/peer_methods.h"
 #include "common/network/rpc/transaction_methods.h"
 
 namespace conclave::broker {
@@ -53,7 +54,7 @@ void AddProducers(const log::PartitionLog& log, v1::PartitionProducers& result) 
 }  // namespace
 
 void MarkerService::AddMethods(MethodTable& table) {
-  table.Unary(transaction_methods::kWriteMarkers, peers_.executor(),
+  table.Unary(peer_methods::kWriteMarkers, peers_.executor(),
               [this](const v1::WriteMarkersRequest& request, const RequestContext&,
                      Responder<v1::WriteMarkersResponse> respond) {
                 absl::Status valid = peers_.CheckCluster(request.cluster_id());

@@ -4,6 +4,7 @@
 #include "broker/partition/replica_manager.h"
 #include "broker/server/coordinator/inter_broker_client.h"
 #include "common/network/rpc/server.h"
+#include "conclave/internal/transaction_peer.pb.h"
 #include "conclave/v1/transaction.pb.h"
 
 namespace conclave::broker {

@@ -9,7 +9,8 @@
 #include "broker/server/transaction/marker_append.h"
 #include "common/base/error/error.h"
 #include "common/data/record/transaction_marker.h"
-#include "common/network/rpc/transaction_methods.h"
+#include "common/network/rpc/peer_methods.h"
+#include "conclave/internal/transaction_peer.pb.h"
 #include "glog/logging.h"
 
 namespace conclave::broker {
@@ -72,24 +73,25 @@ void OrphanTransactionAborter::Ask(ProducerId producer, const Places& places) {
     last_offsets[id] = LastOffsetOf(*replicas_.Find(id), producer);
   v1::FindTransactionRequest request;
   request.set_producer_id(producer.value());
-  peers_.Call(
-      peers_.CoordinatorOf(producer), transaction_methods::kFindTransaction, std::move(request),
-      [this, producer, last_offsets,
-       groups = places.groups](const absl::StatusOr<v1::TransactionDescription>& result) mutable {
-        // After any other error, the next check asks again.
-        if (!result.ok() && ErrorCodeOf(result.status()) != v1::TRANSACTIONAL_ID_NOT_FOUND) return;
-        const v1::TransactionDescription unfinished = result.value_or(v1::TransactionDescription());
-        for (const v1::TransactionPartition& each : unfinished.partitions()) {
-          last_offsets.erase({TopicId::FromBytes(each.topic_id()).value_or(TopicId()),
-                              PartitionIndex(each.partition())});
-        }
-        for (const std::string& group : unfinished.groups())
-          groups.erase({group, unfinished.number()});
-        for (const auto& [id, last_offset] : last_offsets)
-          EndInPartition(producer, id, last_offset);
-        for (const auto& [group, number] : groups)
-          groups_.AbortTransaction(group, producer, number);
-      });
+  peers_.Call(peers_.CoordinatorOf(producer), peer_methods::kFindTransaction, std::move(request),
+              [this, producer, last_offsets, groups = places.groups](
+                  const absl::StatusOr<v1::TransactionDescription>& result) mutable {
+                // After any other error, the next check asks again.
+                if (!result.ok() && ErrorCodeOf(result.status()) != v1::TRANSACTIONAL_ID_NOT_FOUND)
+                  return;
+                const v1::TransactionDescription unfinished =
+                    result.value_or(v1::TransactionDescription());
+                for (const v1::TransactionPartition& each : unfinished.partitions()) {
+                  last_offsets.erase({TopicId::FromBytes(each.topic_id()).value_or(TopicId()),
+                                      PartitionIndex(each.partition())});
+                }
+                for (const std::string& group : unfinished.groups())
+                  groups.erase({group, unfinished.number()});
+                for (const auto& [id, last_offset] : last_offsets)
+                  EndInPartition(producer, id, last_offset);
+                for (const auto& [group, number] : groups)
+                  groups_.AbortTransaction(group, producer, number);
+              });
 }
 
 void OrphanTransactionAborter::EndInPartition(ProducerId producer, const PartitionId& id,

@@ -20,6 +20,7 @@
 #include "broker/transaction/transaction_coordinator.h"
 #include "common/data/feature/release.h"
 #include "common/data/metadata/image.h"
+#include "conclave/internal/transaction_peer.pb.h"
 
 namespace conclave::broker {
 

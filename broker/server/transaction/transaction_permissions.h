@@ -4,6 +4,7 @@
 #include "absl/status/statusor.h"
 #include "common/data/metadata/image.h"
 #include "common/network/rpc/permissions.h"
+#include "conclave/internal/transaction_peer.pb.h"
 #include "conclave/v1/transaction.pb.h"
 
 namespace conclave::broker {

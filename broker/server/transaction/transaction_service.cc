@@ -18,7 +18,8 @@
 #include "common/data/metadata/link_state.h"
 #include "common/data/metadata/partition.h"
 #include "common/data/record/transaction_marker.h"
-#include "common/network/rpc/transaction_methods.h"
+#include "common/network/rpc/peer_methods.h"
+#include "conclave/internal/transaction_peer.pb.h"
 
 namespace conclave::broker {
 namespace {
@@ -230,7 +231,7 @@ void TransactionService::AbortProducer(const v1::AbortProducerTransactionRequest
     return respond(
         MakeError(v1::INVALID_REQUEST, "producer ", producer.value(), " has no transactional id"));
   }
-  peers_.Call(peers_.CoordinatorOf(producer), transaction_methods::kAbortAtCoordinator, request,
+  peers_.Call(peers_.CoordinatorOf(producer), peer_methods::kAbortAtCoordinator, request,
               [respond](const auto& result) mutable { respond(result); });
 }
 

@@ -12,9 +12,10 @@
 #include "common/data/metadata/security_metadata.h"
 #include "common/data/metadata/topic.h"
 #include "common/data/metadata/topic_name.h"
+#include "conclave/internal/metadata_records.pb.h"
+#include "conclave/v1/cluster_types.pb.h"
 #include "conclave/v1/errors.pb.h"
-#include "conclave/v1/metadata_records.pb.h"
-#include "conclave/v1/security_records.pb.h"
+#include "conclave/v1/security_types.pb.h"
 
 namespace conclave {
 namespace {

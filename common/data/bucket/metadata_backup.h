@@ -6,7 +6,7 @@
 
 #include "absl/status/status.h"
 #include "common/data/metadata/image.h"
-#include "conclave/v1/tier_records.pb.h"
+#include "conclave/internal/tier_records.pb.h"
 
 namespace conclave {
 

@@ -9,7 +9,7 @@
 #include "common/base/types/ids.h"
 #include "common/data/metadata/image.h"
 #include "common/data/metadata/partition.h"
-#include "conclave/v1/tier_records.pb.h"
+#include "conclave/internal/tier_records.pb.h"
 
 namespace conclave {
 

@@ -3,7 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "conclave/v1/metadata_records.pb.h"
+#include "conclave/internal/metadata_records.pb.h"
+#include "conclave/v1/cluster_types.pb.h"
 
 namespace conclave {
 namespace {

@@ -10,7 +10,7 @@
 #include "common/base/types/ids.h"
 #include "common/base/types/strong_int.h"
 #include "common/data/metadata/image.h"
-#include "conclave/v1/link_records.pb.h"
+#include "conclave/v1/link_types.pb.h"
 
 namespace conclave {
 

@@ -8,7 +8,8 @@
 #include "common/base/types/ids.h"
 #include "common/base/types/strong_int.h"
 #include "common/data/metadata/image.h"
-#include "conclave/v1/link_records.pb.h"
+#include "conclave/internal/link_records.pb.h"
+#include "conclave/v1/link_types.pb.h"
 
 namespace conclave {
 

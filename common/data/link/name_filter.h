@@ -6,7 +6,7 @@
 
 #include "absl/status/status.h"
 #include "common/base/types/strong_int.h"
-#include "conclave/v1/link_records.pb.h"
+#include "conclave/v1/link_types.pb.h"
 
 namespace conclave {
 

@@ -7,7 +7,7 @@
 #include "absl/status/status.h"
 #include "conclave/v1/access.pb.h"
 #include "conclave/v1/security.pb.h"
-#include "conclave/v1/security_records.pb.h"
+#include "conclave/v1/security_types.pb.h"
 
 namespace conclave {
 

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "conclave/v1/access.pb.h"
-#include "conclave/v1/security_records.pb.h"
+#include "conclave/v1/security_types.pb.h"
 
 namespace conclave {
 

@@ -7,7 +7,7 @@
 
 #include "absl/status/statusor.h"
 #include "common/base/types/ids.h"
-#include "conclave/v1/metadata_records.pb.h"
+#include "conclave/internal/metadata_records.pb.h"
 
 namespace conclave {
 

@@ -12,7 +12,8 @@
 #include "common/data/metadata/copy_on_write_vector.h"
 #include "common/data/metadata/partition.h"
 #include "common/data/metadata/restored_end.h"
-#include "conclave/v1/metadata_records.pb.h"
+#include "conclave/internal/metadata_records.pb.h"
+#include "conclave/v1/cluster_types.pb.h"
 
 namespace conclave {
 

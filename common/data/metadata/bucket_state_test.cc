@@ -4,7 +4,8 @@
 
 #include "common/base/types/ids.h"
 #include "common/data/metadata/partition.h"
-#include "conclave/v1/metadata_records.pb.h"
+#include "conclave/internal/metadata_records.pb.h"
+#include "conclave/v1/cluster_types.pb.h"
 #include "gtest/gtest.h"
 
 namespace conclave {

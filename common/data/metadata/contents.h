@@ -16,7 +16,7 @@
 #include "common/data/metadata/purged_topics.h"
 #include "common/data/metadata/security_metadata.h"
 #include "common/data/metadata/topic.h"
-#include "conclave/v1/metadata_records.pb.h"
+#include "conclave/internal/metadata_records.pb.h"
 
 namespace conclave {
 

@@ -6,7 +6,7 @@
 #include "common/data/metadata/bucket_state.h"
 #include "common/data/metadata/image.h"
 #include "common/data/metadata/partition_tier.h"
-#include "conclave/v1/metadata_records.pb.h"
+#include "conclave/internal/metadata_records.pb.h"
 
 namespace conclave {
 namespace {

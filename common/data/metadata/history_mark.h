@@ -6,7 +6,7 @@
 
 #include "common/base/types/ids.h"
 #include "common/data/metadata/position.h"
-#include "conclave/v1/metadata_records.pb.h"
+#include "conclave/internal/metadata_records.pb.h"
 
 namespace conclave {
 

@@ -25,7 +25,7 @@
 #include "common/data/metadata/position.h"
 #include "common/data/metadata/purged_topics.h"
 #include "common/data/metadata/topic.h"
-#include "conclave/v1/metadata_records.pb.h"
+#include "conclave/internal/metadata_records.pb.h"
 
 namespace conclave {
 

@@ -6,7 +6,7 @@
 #include "common/data/feature/level_gate.h"
 #include "common/data/metadata/image.h"
 #include "common/data/metadata/replay.h"
-#include "conclave/v1/metadata_records.pb.h"
+#include "conclave/internal/metadata_records.pb.h"
 
 namespace conclave {
 namespace {

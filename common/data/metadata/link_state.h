@@ -14,9 +14,10 @@
 #include "common/data/metadata/comparable.h"
 #include "common/data/metadata/copy_on_write.h"
 #include "common/data/metadata/partition.h"
-#include "conclave/v1/link_records.pb.h"
-#include "conclave/v1/metadata_records.pb.h"
-#include "conclave/v1/security_records.pb.h"
+#include "conclave/internal/link_records.pb.h"
+#include "conclave/internal/metadata_records.pb.h"
+#include "conclave/v1/link_types.pb.h"
+#include "conclave/v1/security_types.pb.h"
 
 namespace conclave {
 

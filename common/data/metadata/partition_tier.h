@@ -7,7 +7,8 @@
 #include "common/base/types/ids.h"
 #include "common/data/metadata/image.h"
 #include "common/data/metadata/topic.h"
-#include "conclave/v1/metadata_records.pb.h"
+#include "conclave/internal/metadata_records.pb.h"
+#include "conclave/v1/cluster_types.pb.h"
 
 namespace conclave {
 

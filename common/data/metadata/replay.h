@@ -9,7 +9,8 @@
 #include "absl/status/status.h"
 #include "common/data/metadata/bucket_state.h"
 #include "common/data/metadata/image.h"
-#include "conclave/v1/metadata_records.pb.h"
+#include "conclave/internal/metadata_records.pb.h"
+#include "conclave/v1/cluster_types.pb.h"
 
 namespace conclave {
 

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "common/base/types/ids.h"
+#include "conclave/internal/metadata_records.pb.h"
 
 namespace conclave {
 

@@ -6,8 +6,9 @@
 
 #include "common/base/types/ids.h"
 #include "common/data/metadata/partition.h"
-#include "conclave/v1/metadata_records.pb.h"
-#include "conclave/v1/security_records.pb.h"
+#include "conclave/internal/metadata_records.pb.h"
+#include "conclave/v1/cluster_types.pb.h"
+#include "conclave/v1/security_types.pb.h"
 
 // Short functions for tests that build metadata records.
 namespace conclave::metadata_testing {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "conclave/v1/security_records.pb.h"
+#include "conclave/v1/security_types.pb.h"
 
 namespace conclave {
 

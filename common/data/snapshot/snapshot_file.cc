@@ -11,7 +11,7 @@
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/record/batch_header.h"
-#include "conclave/v1/raft.pb.h"
+#include "conclave/internal/raft.pb.h"
 
 namespace conclave {
 namespace {

@@ -12,6 +12,8 @@ import sys
 SERVICE = re.compile(r"^service (\w+) \{(.*?)^\}", re.MULTILINE | re.DOTALL)
 SIGNATURE = re.compile(r"(\w+)\s*\(\s*(?:stream )?(\w+)\)\s*returns\s*\(\s*(?:stream )?(\w+)\)")
 ROUTE = re.compile(r"option \(route\) = \{[^}]*\bto: (\w+)")
+# The services whose paths have another name; see peer_service.proto.
+PATH_NAMES = {"LinkPeerService": "LinkService"}
 LISTED_ROUTES = ["ACTIVE_CONTROLLER", "COORDINATOR", "SHARDS_OF_ITEMS", "ALL_SHARDS", "CHOSEN_SHARDS"]
 
 
@@ -43,11 +45,11 @@ def main(package, directory, *paths):
         namespace = base.replace("_service", "_methods")
         messages = re.findall(r'import "(.*)\.proto"', text)
         if "\nmessage " in text:
-            messages.append("conclave/v1/" + base)
+            messages.append(path[path.rindex("conclave/"):].removesuffix(".proto"))
         constants = []
         for service, name, request, response, route in methods(path, text):
             constants.append(f"inline constexpr Method<v1::{request}, v1::{response}> k{name}"
-                             f'{{"/conclave.v1.{service}/{name}"}};')
+                             f'{{"/conclave.v1.{PATH_NAMES.get(service, service)}/{name}"}};')
             if route in routes:
                 routes[route].append(f"  visit({namespace}::k{name});\n")
                 routed_headers.add(f"{package}/{namespace}.h")

@@ -3,7 +3,7 @@
 
 namespace conclave {
 
-// A method of a service in proto/conclave/v1, with its message types. `name` is the name that gRPC
+// A method of a service in proto/conclave, with its message types. `name` is the name that gRPC
 // uses: "/conclave.v1.Service/Method". The build generates a constant for each method, such as
 // admin_methods::kCreateTopics in admin_methods.h; see generate_methods.py.
 template <class RequestType, class ResponseType>

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 
 namespace conclave {
@@ -13,8 +14,12 @@ namespace conclave {
 const google::protobuf::MethodDescriptor& DescriptorOf(const std::string& method) {
   std::string full_name = method.substr(1);
   std::replace(full_name.begin(), full_name.end(), '/', '.');
-  const auto* found =
-      google::protobuf::DescriptorPool::generated_pool()->FindMethodByName(full_name);
+  const auto& pool = *google::protobuf::DescriptorPool::generated_pool();
+  const auto* found = pool.FindMethodByName(full_name);
+  // These two services share their paths; see peer_service.proto.
+  if (found == nullptr)
+    found =
+        pool.FindMethodByName(absl::StrReplaceAll(full_name, {{"LinkService", "LinkPeerService"}}));
   CHECK(found != nullptr) << method
                           << " is not defined in any service that is linked into this program";
   return *found;

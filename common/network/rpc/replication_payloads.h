@@ -3,7 +3,7 @@
 
 #include "common/base/buffer/payload.h"
 #include "common/network/rpc/replication_methods.h"
-#include "conclave/v1/replication.pb.h"
+#include "conclave/internal/replication.pb.h"
 
 namespace conclave {
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "conclave/v1/caller.pb.h"
+#include "conclave/internal/caller.pb.h"
 
 namespace conclave {
 

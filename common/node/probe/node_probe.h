@@ -10,7 +10,7 @@
 #include "common/base/types/time.h"
 #include "common/network/rpc/server.h"
 #include "common/network/transport/transport.h"
-#include "conclave/v1/health.pb.h"
+#include "conclave/internal/controller.pb.h"
 
 namespace conclave {
 

@@ -6,7 +6,7 @@
 #include "common/base/error/error.h"
 #include "common/data/config/ip_address.h"
 #include "common/security/access/rule_guard.h"
-#include "conclave/v1/caller.pb.h"
+#include "conclave/internal/caller.pb.h"
 
 namespace conclave::security {
 

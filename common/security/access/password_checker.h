@@ -17,7 +17,7 @@
 #include "common/base/executor/mutex.h"
 #include "common/security/access/policy_store.h"
 #include "common/security/access/rate_buckets.h"
-#include "conclave/v1/security_records.pb.h"
+#include "conclave/v1/security_types.pb.h"
 
 namespace conclave::security {
 

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "conclave/v1/security.pb.h"
-#include "conclave/v1/security_records.pb.h"
+#include "conclave/v1/security_types.pb.h"
 
 namespace conclave::security {
 

@@ -4,7 +4,7 @@
 #include <cstddef>
 
 #include "common/base/types/time.h"
-#include "conclave/v1/metadata_records.pb.h"
+#include "conclave/internal/metadata_records.pb.h"
 #include "controller/core/base/change.h"
 
 namespace conclave::controller {

@@ -8,7 +8,7 @@
 #include "absl/status/statusor.h"
 #include "common/base/types/ids.h"
 #include "common/data/metadata/image.h"
-#include "conclave/v1/metadata_records.pb.h"
+#include "conclave/internal/metadata_records.pb.h"
 #include "controller/core/base/batch_builder.h"
 
 namespace conclave::controller {

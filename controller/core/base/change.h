@@ -5,8 +5,8 @@
 
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
-#include "conclave/v1/controller.pb.h"
-#include "conclave/v1/metadata_records.pb.h"
+#include "conclave/internal/controller.pb.h"
+#include "conclave/internal/metadata_records.pb.h"
 
 namespace conclave::controller {
 

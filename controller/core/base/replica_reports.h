@@ -12,7 +12,7 @@
 #include "common/base/types/time.h"
 #include "common/data/metadata/image.h"
 #include "common/data/metadata/partition.h"
-#include "conclave/v1/controller.pb.h"
+#include "conclave/internal/controller.pb.h"
 #include "controller/core/base/full_disk_timer.h"
 #include "controller/core/base/slow_broker_detector.h"
 

@@ -11,7 +11,7 @@
 #include "common/data/config/demotion_config.h"
 #include "common/data/metadata/broker.h"
 #include "common/data/metadata/image.h"
-#include "conclave/v1/controller.pb.h"
+#include "conclave/internal/controller.pb.h"
 #include "controller/core/base/peer_delays.h"
 
 namespace conclave::controller {

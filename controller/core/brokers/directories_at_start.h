@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "common/data/metadata/image.h"
-#include "conclave/v1/controller.pb.h"
+#include "conclave/internal/controller.pb.h"
 #include "controller/core/leadership/leadership_plan.h"
 #include "controller/core/placement/directory_chooser.h"
 

@@ -4,7 +4,7 @@
 #include "absl/status/statusor.h"
 #include "common/base/types/ids.h"
 #include "common/data/metadata/image.h"
-#include "conclave/v1/controller.pb.h"
+#include "conclave/internal/controller.pb.h"
 #include "controller/core/base/change.h"
 #include "controller/core/base/replica_reports.h"
 #include "controller/core/brokers/sessions.h"

@@ -7,7 +7,7 @@
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
 #include "common/data/feature/release.h"
-#include "conclave/v1/controller.pb.h"
+#include "conclave/internal/controller.pb.h"
 
 namespace conclave::controller {
 

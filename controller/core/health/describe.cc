@@ -12,7 +12,7 @@
 #include "common/base/types/ids.h"
 #include "common/data/config/topic_config.h"
 #include "common/data/metadata/offsets_topic.h"
-#include "conclave/v1/metadata_records.pb.h"
+#include "conclave/internal/metadata_records.pb.h"
 #include "controller/core/base/broker_names.h"
 #include "controller/core/base/unknown_topic.h"
 #include "controller/core/health/health.h"

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "common/base/error/error.h"
+#include "conclave/internal/controller.pb.h"
 #include "controller/core/core_harness.h"
 #include "controller/core/health/quorum_health.h"
 #include "controller/core/health/stop_check.h"

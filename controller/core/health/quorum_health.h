@@ -9,6 +9,7 @@
 #include "absl/status/statusor.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
+#include "conclave/internal/controller.pb.h"
 #include "conclave/v1/admin.pb.h"
 #include "conclave/v1/health.pb.h"
 

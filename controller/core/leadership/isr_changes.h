@@ -3,7 +3,7 @@
 
 #include "absl/status/statusor.h"
 #include "common/data/metadata/image.h"
-#include "conclave/v1/controller.pb.h"
+#include "conclave/internal/controller.pb.h"
 #include "controller/core/base/change.h"
 
 namespace conclave::controller {

@@ -10,7 +10,7 @@
 #include "common/base/random/random.h"
 #include "common/data/metadata/history_mark.h"
 #include "common/data/metadata/offsets_topic.h"
-#include "conclave/v1/metadata_records.pb.h"
+#include "conclave/internal/metadata_records.pb.h"
 #include "controller/core/base/partition_note.h"
 #include "controller/core/base/producer_ids.h"
 

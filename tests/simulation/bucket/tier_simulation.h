@@ -13,7 +13,7 @@
 #include "common/base/types/time.h"
 #include "common/data/bucket/tier_commit.h"
 #include "common/network/bucket/ownership.h"
-#include "conclave/v1/tier_records.pb.h"
+#include "conclave/internal/tier_records.pb.h"
 
 namespace conclave::bucket {
 

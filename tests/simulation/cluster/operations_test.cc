@@ -21,6 +21,7 @@
 #include "common/network/rpc/group_methods.h"
 #include "common/network/rpc/link_methods.h"
 #include "common/network/rpc/metadata_methods.h"
+#include "common/network/rpc/peer_methods.h"
 #include "common/network/rpc/produce_payloads.h"
 #include "common/network/rpc/security_methods.h"
 #include "common/network/rpc/server.h"
@@ -238,9 +239,9 @@ class Operations : public Scenario {
                   .records_size(),
               1);
     TryRefusal(share_methods::kDeleteShareOffsets, with_group(v1::DeleteShareOffsetsRequest()));
-    TryMethodOfBrokers(share_methods::kClaimShareProgress);
-    TryMethodOfBrokers(share_methods::kStoreShareProgress);
-    TryMethodOfBrokers(share_methods::kInspectSharePartitions);
+    TryMethodOfBrokers(peer_methods::kClaimShareProgress);
+    TryMethodOfBrokers(peer_methods::kStoreShareProgress);
+    TryMethodOfBrokers(peer_methods::kInspectSharePartitions);
   }
 
   void TryKafkaGroups() {
@@ -449,10 +450,10 @@ class Operations : public Scenario {
     TryRefusal(link_methods::kAlterLink, v1::AlterLinkRequest());
     TryRefusal(link_methods::kRepairLink, v1::RepairLinkRequest());
     TryRefusal(link_methods::kDeleteLink, v1::DeleteLinkRequest());
-    TryMethodOfBrokers(link_methods::kGetLinkLogin);
-    TryMethodOfBrokers(link_methods::kDescribeCopies);
-    TryMethodOfBrokers(link_methods::kCompareCopy);
-    TryMethodOfBrokers(link_methods::kCopyOffsets);
+    TryMethodOfBrokers(peer_methods::kGetLinkLogin);
+    TryMethodOfBrokers(peer_methods::kDescribeCopies);
+    TryMethodOfBrokers(peer_methods::kCompareCopy);
+    TryMethodOfBrokers(peer_methods::kCopyOffsets);
   }
 
   int broker_ = -1;

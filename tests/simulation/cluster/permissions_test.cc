@@ -7,6 +7,7 @@
 #include "common/data/metadata/testing.h"
 #include "common/network/rpc/fetch_payloads.h"
 #include "common/network/rpc/link_methods.h"
+#include "common/network/rpc/peer_methods.h"
 #include "common/network/rpc/security_methods.h"
 #include "tests/simulation/cluster/scenario.h"
 
@@ -124,7 +125,7 @@ TEST_P(UserAccess, AReaderCanNeitherManageLinksNorGetTheirLogins) {
   ExpectRefused(link_methods::kRepairLink);
   ExpectRefused(link_methods::kDeleteLink);
   ExpectRefused(link_methods::kGetLinks);
-  ExpectRefused(link_methods::kGetLinkLogin);
+  ExpectRefused(peer_methods::kGetLinkLogin);
 }
 
 TEST_P(UserAccess, AnIdleStreamEndsWithinASecondOfItsPermission) {

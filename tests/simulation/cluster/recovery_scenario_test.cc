@@ -6,7 +6,9 @@
 #include <string>
 
 #include "common/network/rpc/group_methods.h"
+#include "common/network/rpc/peer_methods.h"
 #include "common/network/rpc/share_methods.h"
+#include "conclave/internal/share_peer.pb.h"
 #include "tests/simulation/cluster/scenario.h"
 
 namespace conclave::cluster_sim {
@@ -190,7 +192,7 @@ TEST_P(ShareResetScenario, StoresTheCurrentLeaderEpoch) {
   claim.set_group("g");
   claim.set_topic_id(cluster_.IdOf("t", 0).topic.ToBytes());
   const v1::SharePosition end =
-      Ask(coordinator, share_methods::kClaimShareProgress, claim).value().progress().end();
+      Ask(coordinator, peer_methods::kClaimShareProgress, claim).value().progress().end();
   EXPECT_EQ(end.offset(), 5);
   EXPECT_EQ(end.leader_epoch(), cluster_.StateOf("t", 0)->leader_epoch.value());
 }

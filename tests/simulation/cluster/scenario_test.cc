@@ -19,7 +19,7 @@
 #include "common/data/record/batch_check.h"
 #include "common/network/rpc/client.h"
 #include "common/network/rpc/replication_payloads.h"
-#include "conclave/v1/replication.pb.h"
+#include "conclave/internal/replication.pb.h"
 #include "tests/simulation/cluster/cluster.h"
 #include "tests/simulation/cluster/offsets_workload.h"
 #include "tests/simulation/cluster/recorder.h"

@@ -17,8 +17,10 @@
 #include "common/data/record/transaction_marker.h"
 #include "common/network/rpc/admin_methods.h"
 #include "common/network/rpc/fetch_payloads.h"
+#include "common/network/rpc/peer_methods.h"
 #include "common/network/rpc/produce_payloads.h"
 #include "common/network/rpc/transaction_methods.h"
+#include "conclave/internal/transaction_peer.pb.h"
 #include "conclave/v1/bucket.pb.h"
 #include "conclave/v1/errors.pb.h"
 #include "gmock/gmock.h"
@@ -278,7 +280,7 @@ TEST_P(MarkerScenario, ABatchIsRefusedIfItsMarkerArrivesDuringTheVerification) {
   auto marker = FromProducer<v1::WriteMarkersRequest>();
   marker.set_transaction_number(1);
   marker.add_partitions()->set_topic("t");
-  ASSERT_TRUE(Ask(cluster_.LeaderOf("t", 0), transaction_methods::kWriteMarkers, marker).ok());
+  ASSERT_TRUE(Ask(cluster_.LeaderOf("t", 0), peer_methods::kWriteMarkers, marker).ok());
   EXPECT_EQ(Write("t", "verified before the marker"), v1::COORDINATOR_NOT_AVAILABLE);
   EXPECT_TRUE(IsStable("t"));
 }
@@ -291,7 +293,7 @@ TEST_P(MarkerScenario, ARepeatedMarkerSucceedsAndDoesNotEndTheNextTransaction) {
   marker.set_transaction_number(1);
   marker.set_commit(true);
   marker.add_partitions()->set_topic("t");
-  const auto response = Ask(cluster_.LeaderOf("t", 0), transaction_methods::kWriteMarkers, marker);
+  const auto response = Ask(cluster_.LeaderOf("t", 0), peer_methods::kWriteMarkers, marker);
   EXPECT_EQ(response.value().partitions(0).error().code(), v1::NONE);
   EXPECT_THAT(Read("t"), ElementsAre("first"));
 }

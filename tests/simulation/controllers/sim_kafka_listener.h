@@ -9,7 +9,7 @@
 #include "common/base/executor/executor.h"
 #include "common/network/rpc/server.h"
 #include "common/network/transport/transport.h"
-#include "conclave/v1/metadata_records.pb.h"
+#include "conclave/v1/cluster_types.pb.h"
 
 namespace conclave::control_sim {
 

@@ -11,7 +11,7 @@
 #include "common/base/executor/executor.h"
 #include "common/base/types/strong_int.h"
 #include "common/network/transport/memory_transport.h"
-#include "conclave/v1/link_records.pb.h"
+#include "conclave/v1/link_types.pb.h"
 
 namespace conclave::control_sim {
 

@@ -12,6 +12,8 @@
 #include "common/base/types/ids.h"
 #include "common/network/bucket/ownership.h"
 #include "common/network/bucket/testing/bucket_world.h"
+#include "conclave/internal/bucket_peer.pb.h"
+#include "conclave/internal/metadata_records.pb.h"
 
 namespace conclave::link_sim {
 namespace {

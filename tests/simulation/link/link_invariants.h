@@ -10,7 +10,7 @@
 #include "common/base/types/strong_int.h"
 #include "common/data/metadata/image.h"
 #include "common/data/record/batch_header.h"
-#include "conclave/v1/link_records.pb.h"
+#include "conclave/internal/link_records.pb.h"
 #include "tests/simulation/link/site.h"
 #include "tests/simulation/link/site_history.h"
 

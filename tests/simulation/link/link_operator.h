@@ -6,8 +6,9 @@
 #include <vector>
 
 #include "common/base/types/strong_int.h"
+#include "conclave/internal/link_records.pb.h"
 #include "conclave/v1/link.pb.h"
-#include "conclave/v1/link_records.pb.h"
+#include "conclave/v1/link_types.pb.h"
 #include "tests/simulation/link/link_invariants.h"
 #include "tests/simulation/link/site.h"
 #include "tests/simulation/link/site_history.h"

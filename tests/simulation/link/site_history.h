@@ -14,7 +14,7 @@
 #include "common/data/metadata/partition.h"
 #include "common/data/record/batch_header.h"
 #include "common/data/record/record_view.h"
-#include "conclave/v1/link_records.pb.h"
+#include "conclave/internal/link_records.pb.h"
 #include "tests/simulation/cluster/cluster.h"
 #include "tests/simulation/cluster/compacted_history.h"
 

@@ -4,7 +4,7 @@
 #include <map>
 #include <utility>
 
-#include "conclave/v1/raft.pb.h"
+#include "conclave/internal/raft.pb.h"
 #include "raft/core/types.h"
 #include "tests/simulation/raft/violation.h"
 

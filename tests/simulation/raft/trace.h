@@ -6,7 +6,7 @@
 #include <string>
 
 #include "common/base/types/time.h"
-#include "conclave/v1/raft.pb.h"
+#include "conclave/internal/raft.pb.h"
 
 namespace conclave::raft::sim {
 

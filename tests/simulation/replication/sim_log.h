@@ -11,7 +11,7 @@
 #include "common/base/buffer/buffer.h"
 #include "common/base/random/random.h"
 #include "common/base/types/ids.h"
-#include "conclave/v1/replication.pb.h"
+#include "conclave/internal/replication.pb.h"
 
 namespace conclave::replication_simulation {
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "conclave/v1/security_records.pb.h"
+#include "conclave/v1/security_types.pb.h"
 #include "tools/cli/apply/file_table.h"
 
 // A table `[[acl]]` has one of two forms. The usual form has the options of 'conclave acl add' as

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "conclave/v1/security_records.pb.h"
+#include "conclave/v1/security_types.pb.h"
 #include "tools/cli/apply/section.h"
 
 namespace conclave::tools {

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "conclave/v1/balance.pb.h"
-#include "conclave/v1/metadata_records.pb.h"
+#include "conclave/v1/cluster_types.pb.h"
 
 namespace conclave::tools {
 

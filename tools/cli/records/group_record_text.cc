@@ -6,7 +6,7 @@
 
 #include "absl/strings/escaping.h"
 #include "common/base/protobuf/printing.h"
-#include "conclave/v1/group_records.pb.h"
+#include "conclave/internal/group_records.pb.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/records/record_text.h"
 

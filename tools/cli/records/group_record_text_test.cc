@@ -7,7 +7,7 @@
 
 #include "common/base/types/ids.h"
 #include "common/data/metadata/offsets_topic.h"
-#include "conclave/v1/group_records.pb.h"
+#include "conclave/internal/group_records.pb.h"
 
 namespace conclave::tools {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "broker/bucket/garbage_sweep.h"
 #include "common/base/types/time.h"
-#include "conclave/v1/metadata_records.pb.h"
+#include "conclave/internal/metadata_records.pb.h"
 
 namespace conclave::broker {
 

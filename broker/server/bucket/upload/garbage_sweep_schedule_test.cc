@@ -4,7 +4,7 @@
 
 #include "broker/bucket/garbage_sweep.h"
 #include "common/base/types/time.h"
-#include "conclave/v1/metadata_records.pb.h"
+#include "conclave/internal/metadata_records.pb.h"
 #include "gtest/gtest.h"
 
 namespace conclave::broker {

@@ -11,7 +11,7 @@
 #include "common/base/buffer/buffer.h"
 #include "common/base/executor/future.h"
 #include "common/base/types/ids.h"
-#include "conclave/v1/metadata_records.pb.h"
+#include "conclave/internal/metadata_records.pb.h"
 
 namespace conclave::broker {
 

@@ -24,8 +24,8 @@
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
 #include "common/data/config/broker_config.h"
+#include "conclave/internal/metadata_records.pb.h"
 #include "conclave/v1/health.pb.h"
-#include "conclave/v1/metadata_records.pb.h"
 #include "glog/logging.h"
 
 namespace conclave::broker {

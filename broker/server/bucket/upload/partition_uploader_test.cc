@@ -36,6 +36,7 @@
 #include "common/network/transport/memory_transport.h"
 #include "common/network/transport/transport.h"
 #include "common/testing/allow_all_gate.h"
+#include "conclave/internal/bucket_peer.pb.h"
 
 namespace conclave::broker {
 namespace {

@@ -7,7 +7,7 @@
 #include "common/base/types/time.h"
 #include "common/data/config/topic_config.h"
 #include "common/data/metadata/partition_tier.h"
-#include "conclave/v1/metadata_records.pb.h"
+#include "conclave/internal/metadata_records.pb.h"
 #include "gtest/gtest.h"
 
 namespace conclave::broker {

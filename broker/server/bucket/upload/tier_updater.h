@@ -14,7 +14,7 @@
 #include "common/base/executor/future.h"
 #include "common/base/types/deletion_reason.h"
 #include "common/base/types/ids.h"
-#include "conclave/v1/metadata_records.pb.h"
+#include "conclave/internal/metadata_records.pb.h"
 
 namespace conclave::broker {
 

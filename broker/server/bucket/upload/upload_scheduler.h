@@ -18,6 +18,7 @@
 #include "common/base/types/ids.h"
 #include "common/data/config/broker_config.h"
 #include "common/data/metadata/partition.h"
+#include "conclave/internal/bucket_peer.pb.h"
 #include "conclave/v1/health.pb.h"
 
 namespace conclave::broker {
