@@ -19,8 +19,7 @@ absl::Status CheckHeartbeatFields(const v1::ConsumerHeartbeatRequest& heartbeat)
     return heartbeat.member_id().empty() ? invalid("a member must send its id after it has joined")
                                          : absl::OkStatus();
   }
-  if (!heartbeat.has_rebalance_timeout_ms())
-    return invalid("a member must send its rebalance timeout when it joins");
+
   if (!heartbeat.has_topics() && !heartbeat.has_topic_pattern()) {
     return invalid("a member must send its topics or a topic pattern when it joins");
   }
@@ -44,7 +43,7 @@ void ConsumerHeartbeatAdapter::Heartbeat(RequestId request,
   const StreamId stream = next_stream_;
   ++next_stream_;
   calls_[stream] = {request, heartbeat.group(), heartbeat.member_id(), heartbeat.member_epoch(),
-                    heartbeat.has_rebalance_timeout_ms() && heartbeat.has_owned()};
+                    HasSubscriptionFields(heartbeat) && heartbeat.has_owned()};
   coordinator_.HandleMemberMessage(stream, *message, now);
 }
 

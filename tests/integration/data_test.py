@@ -77,6 +77,28 @@ class DataTest(unittest.TestCase):
 
     # --- Plain records
 
+    def test_plain_records_with_a_sequence_are_stored_once(self):
+        topic, leader = self.new_topic()
+        producer = leader.call("conclave.v1.ProduceService", "InitProducerId").producer_id
+
+        def send(first, epoch=0):
+            result = self.produce(leader, topic, records=[dict(value=b"a"), dict(value=b"b")],
+                                  sequence=dict(producer_id=producer, producer_epoch=epoch, first_sequence=first))
+            return result.error.code, result.base_offset, result.duplicate
+        # The client need not know that the numbers in a batch begin again after 31 bits.
+        self.assertEqual([send(2**31 + first) for first in (-1, -1, 1, 9)],
+                         [(0, 0, False), (0, 0, True), (0, 2, False), (OUT_OF_ORDER, -1, False)])
+        self.assertEqual(send(0, epoch=65536)[0], INVALID_REQUEST)
+
+    def test_a_fetch_with_all_defaults_fits_into_a_default_message(self):
+        topic, leader = self.new_topic()
+        for _ in range(2):
+            self.produce(leader, topic, records=[dict(value=b"x" * 1_000_000)])
+        for decode in (False, True):
+            answer = leader.call("conclave.v1.FetchService", "Fetch", decode=decode,
+                                 partitions=[dict(topic=topic, partition=0)] * 6)
+            self.assertIn(answer.ByteSize(), range(1_000_000, 4 << 20))
+
     def test_r39_all_bytes_are_returned_unchanged(self):
         topic, leader = self.new_topic()
         values = [None, b"", b"null", bytes(range(256)), b"a\nb\r\n", "\u00e4".encode(), b"\xff\xfe"]

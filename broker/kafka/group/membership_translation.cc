@@ -137,6 +137,8 @@ absl::StatusOr<v1::ConsumerHeartbeatRequest> ToNative(const ConsumerGroupHeartbe
     return MakeError(v1::INVALID_REQUEST,
                      "the ids of the group, the instance and the rack must not be empty");
   }
+  if (request.member_epoch == 0 && request.rebalance_timeout_ms == -1)
+    return MakeError(v1::INVALID_REQUEST, "a member must send its rebalance timeout when it joins");
   v1::ConsumerHeartbeatRequest heartbeat;
   heartbeat.set_group(NativeString(request.group_id));
   heartbeat.set_member_id(NativeString(request.member_id));

@@ -49,8 +49,10 @@ TEST(MembershipTranslation, TheErrorOfALeaverIsAtTheTopOnlyInOldVersions) {
 TEST(MembershipTranslation, NullAndEmptyDifferInAHeartbeat) {
   ConsumerGroupHeartbeatRequest request;
   request.group_id = "g";
+  EXPECT_EQ(ErrorCodeOf(ToNative(request, 0).status()), v1::INVALID_REQUEST);
+  request.member_epoch = 1;
   EXPECT_EQ(ErrorCodeOf(ToNative(request, 1).status()), v1::INVALID_REQUEST);
-  EXPECT_EQ(MessageAsText(*ToNative(request, 0)), R"(group: "g")");
+  EXPECT_EQ(MessageAsText(*ToNative(request, 0)), R"(group: "g" member_epoch: 1)");
   request.subscribed_topic_names.emplace();
   request.topic_partitions.emplace();
   EXPECT_TRUE(ToNative(request, 0)->has_topics());

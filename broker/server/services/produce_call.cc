@@ -6,6 +6,7 @@
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/metadata/topic_name.h"
+#include "common/data/record/batch_builder.h"
 #include "common/data/record/record_conversion.h"
 #include "common/data/record/refused_records.h"
 
@@ -69,14 +70,36 @@ ProduceLimits LimitsOf(const Replica& replica, WallTime now) {
           .topic = replica.topic()};
 }
 
-absl::StatusOr<Buffer> BatchOf(const v1::ProducePartition& partition, Buffer batch, WallTime now) {
-  if (!batch.empty() && partition.records_size() > 0) {
+absl::Status SetSequence(const v1::ProducerSequence& sequence, BatchBuilder& builder) {
+  if (sequence.producer_id() < 0 || sequence.producer_epoch() < 0 ||
+      sequence.producer_epoch() > INT16_MAX) {
+    return MakeError(
+        v1::INVALID_REQUEST,
+        "`sequence` has an impossible producer id or epoch; use the values from InitProducerId");
+  }
+  // The sequence numbers of a batch have 31 bits, and continue at 0 (KIP-98).
+  builder.SetProducer(ProducerId(sequence.producer_id()),
+                      ProducerEpoch(static_cast<int16_t>(sequence.producer_epoch())),
+                      static_cast<int32_t>(sequence.first_sequence() & INT32_MAX));
+  return absl::OkStatus();
+}
+
+absl::StatusOr<Buffer> BatchOf(const v1::ProducePartition& partition, Buffer batch,
+                               bool is_transactional, WallTime now) {
+  if (!batch.empty() && (partition.records_size() > 0 || partition.has_sequence())) {
     return MakeError(v1::INVALID_REQUEST,
-                     "the request has a batch and records for one partition; send only one of "
-                     "them");
+                     "the request has a batch and records or a sequence for one partition; send "
+                     "only one of them");
   }
   if (!batch.empty()) return batch;
-  return BatchFromRecords(partition.records(), now);
+  BatchBuilder builder;
+  if (partition.has_sequence()) {
+    RETURN_IF_ERROR(SetSequence(partition.sequence(), builder));
+    if (is_transactional) builder.SetTransactional();
+  } else if (is_transactional && partition.records_size() > 0) {
+    return MakeError(v1::INVALID_REQUEST, "the records of a transaction need `sequence`");
+  }
+  return BatchFromRecords(partition.records(), now, builder);
 }
 
 }  // namespace
@@ -133,7 +156,8 @@ absl::Status ProduceCall::ProduceOne(const v1::ProducePartition& partition, int 
   result.set_log_start_offset(replica.reader().start().value());
   const WallTime now = context_.executor.clock().WallNow();
   ASSIGN_OR_RETURN(const auto batch,
-                   BatchOf(partition, std::move(batches_[static_cast<size_t>(index)]), now));
+                   BatchOf(partition, std::move(batches_[static_cast<size_t>(index)]),
+                           !request_.transactional_id().empty(), now));
   const ProduceLimits limits = LimitsOf(replica, now);
   const auto checked = CheckInTime(batch, limits);
   if (checked.ok() && checked->header.is_transactional())

@@ -21,8 +21,9 @@ inline constexpr Duration kDeadlineMargin = Duration::Milliseconds(50);
 // The maximum size of a fetch response, whatever the request asks for. It fits into one message.
 inline constexpr int32_t kMostFetchBytes = 32 << 20;
 
-// The size of a fetch response if the request has no `max_bytes`.
-inline constexpr int32_t kDefaultFetchBytes = 4 << 20;
+// The size of a fetch response if the request has no `max_bytes`. With one further batch, the
+// response must stay below 4 MiB, which is the default limit of gRPC clients.
+inline constexpr int32_t kDefaultFetchBytes = 2 << 20;
 
 // The size of one partition's records in a fetch response if the partition has no `max_bytes`.
 inline constexpr int32_t kDefaultPartitionBytes = 1 << 20;

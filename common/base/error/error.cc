@@ -43,6 +43,8 @@ v1::ErrorCode NearestCode(absl::StatusCode code) {
 }
 
 absl::Status StatusWith(v1::Error error) {
+  // A status must be equal to its copy that has crossed the network.
+  error.clear_retriable();
   absl::Status status(CanonicalCode(error.code()), error.message());
   status.SetPayload(kPayloadUrl, absl::Cord(error.SerializeAsString()));
   return status;
@@ -89,9 +91,13 @@ v1::Error::Cause CauseOf(const absl::Status& status) { return ErrorFromStatus(st
 v1::Error ErrorFromStatus(const absl::Status& status) {
   v1::Error error;
   if (status.ok()) return error;
-  if (auto carried = Payload(status)) return *std::move(carried);
-  error.set_code(NearestCode(status.code()));
-  error.set_message(std::string(status.message()));
+  if (auto carried = Payload(status)) {
+    error = *std::move(carried);
+  } else {
+    error.set_code(NearestCode(status.code()));
+    error.set_message(std::string(status.message()));
+  }
+  error.set_retriable(IsRetriable(error.code()));
   return error;
 }
 

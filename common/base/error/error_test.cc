@@ -62,5 +62,13 @@ TEST(ErrorCauseTest, SurvivesTheConversionToAMessage) {
   EXPECT_EQ(CauseOf(plain), v1::Error::CAUSE_UNSPECIFIED);
 }
 
+TEST(RetriableFieldTest, FollowsTheCode) {
+  const absl::Status busy = MakeError(v1::OVERLOADED, "busy");
+  EXPECT_TRUE(ErrorFromStatus(busy).retriable());
+  EXPECT_EQ(StatusFromError(ErrorFromStatus(busy)), busy);
+  EXPECT_TRUE(ErrorFromStatus(absl::UnavailableError("gone")).retriable());
+  EXPECT_FALSE(ErrorFromStatus(MakeError(v1::INVALID_REQUEST, "wrong")).retriable());
+}
+
 }  // namespace
 }  // namespace conclave

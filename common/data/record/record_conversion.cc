@@ -13,10 +13,16 @@ namespace conclave {
 absl::StatusOr<Buffer> BatchFromRecords(
     const google::protobuf::RepeatedPtrField<v1::Record>& records, WallTime now,
     Compression codec) {
+  BatchBuilder builder(codec);
+  return BatchFromRecords(records, now, builder);
+}
+
+absl::StatusOr<Buffer> BatchFromRecords(
+    const google::protobuf::RepeatedPtrField<v1::Record>& records, WallTime now,
+    BatchBuilder& builder) {
   if (records.empty()) {
     return MakeError(v1::INVALID_RECORD, "there are no records to store; send at least one");
   }
-  BatchBuilder builder(codec);
   RecordView view;
   for (const v1::Record& record : records) {
     view.timestamp_ms = record.has_timestamp_ms() ? record.timestamp_ms() : now.unix_millis();

@@ -8,6 +8,7 @@
 #include "common/base/buffer/buffer.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
+#include "common/data/record/batch_builder.h"
 #include "common/data/record/batch_header.h"
 #include "common/data/record/record_view.h"
 #include "conclave/v1/records.pb.h"
@@ -22,6 +23,11 @@ namespace conclave {
 absl::StatusOr<Buffer> BatchFromRecords(
     const google::protobuf::RepeatedPtrField<v1::Record>& records, WallTime now,
     Compression codec = Compression::kNone);
+
+// Does the same with a builder that the caller has prepared, for example with SetProducer().
+absl::StatusOr<Buffer> BatchFromRecords(
+    const google::protobuf::RepeatedPtrField<v1::Record>& records, WallTime now,
+    BatchBuilder& builder);
 
 // Appends the records of a batch with an offset of at least `from` to `out`. If a record is
 // malformed, `out` gets the records before it, and the function returns the error of BatchReader.
