@@ -426,7 +426,7 @@ groups:
         annotations:
           summary: "Link {{ $labels.link }} on {{ $labels.instance }} has stopped copying partitions"
           description: >-
-            The source was truncated, or has deleted records too early. Run 'conclave link status'
+            The source was truncated, or has deleted records too early. Run 'conclave link describe'
             to see the reason and the remedy.
       - alert: ConclaveLinkFails
         expr: conclave_link_failing > 0
@@ -435,7 +435,7 @@ groups:
         annotations:
           summary: "Link {{ $labels.link }} on {{ $labels.instance }} cannot copy from its source"
           description: >-
-            The copy gets older. Run 'conclave link status' to see the cause. The brokers try again
+            The copy gets older. Run 'conclave link describe' to see the cause. The brokers try again
             by themselves.
       - alert: ConclaveLinkBehind
         expr: conclave_link_lag_seconds > 300 or conclave_link_cut_age_seconds > 300
@@ -444,7 +444,7 @@ groups:
         annotations:
           summary: "Link {{ $labels.link }} on {{ $labels.instance }} is more than five minutes behind"
           description: >-
-            A loss of the source would lose these records. Run 'conclave link status' to see whether
+            A loss of the source would lose these records. Run 'conclave link describe' to see whether
             the link is paused or too slow.
       - alert: ConclaveLinkSourceWritten
         expr: conclave_link_late_offsets > 0
@@ -454,7 +454,7 @@ groups:
           summary: "Link {{ $labels.link }} on {{ $labels.instance }} has left records at its source"
           description: >-
             The source has records of a promoted topic that were not copied. Run
-            'conclave link status' to see the topics, and stop the producers at the source.
+            'conclave link describe' to see the topics, and stop the producers at the source.
       - alert: ConclaveBucketFails
         expr: conclave_bucket_failing > 0
         for: 5m

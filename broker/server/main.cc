@@ -245,7 +245,7 @@ int main(int argc, char** argv) {
       {.name = "conclave-broker",
        .description =
            "conclave-broker: keeps a Conclave cluster's partitions and serves its clients.\n"
-           "Format its data directory once with 'conclave storage format --role broker'.",
+           "Format its data directory once with 'conclave node format-directory --role broker'.",
        .example = {{"broker.id", "1"},
                    {"data.dir", "/var/lib/conclave/broker"},
                    {"controllers", "c1:7300,c2:7300,c3:7300"}},

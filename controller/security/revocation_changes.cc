@@ -30,7 +30,7 @@ absl::StatusOr<Change<v1::RevokeCertificateResponse>> RevokeCertificate(
   const bool is_revoked = revocations.Contains(certificate.id());
   if (request.undo() && !is_revoked) {
     return MakeError(v1::RESOURCE_NOT_FOUND, "the certificate ", certificate.id(),
-                     " is not revoked; see 'conclave cert revoked'");
+                     " is not revoked; see 'conclave cert list-revoked'");
   }
   BatchBuilder builder(now.wall);
   size_t kept = revocations.size();

@@ -49,7 +49,7 @@ absl::StatusOr<Change<v1::AlterRolesResponse>> AlterRoles(const UserSet& users,
     if (user == nullptr) {
       return MakeError(
           v1::RESOURCE_NOT_FOUND, "user ", change.user(),
-          " has no password, so it cannot have roles; 'conclave user add' creates the user");
+          " has no password, so it cannot have roles; 'conclave user create' creates the user");
     }
     RETURN_IF_ERROR(
         ApplyRoleChange(change, changed.try_emplace(user->name(), *user).first->second));

@@ -169,7 +169,8 @@ int main(int argc, char** argv) {
        .description =
            "conclave-controller: a member of the quorum that stores the metadata of a Conclave "
            "cluster.\n"
-           "Format its data directory once with 'conclave storage format --role controller'.",
+           "Format its data directory once with 'conclave node format-directory --role "
+           "controller'.",
        .example = {{"node.id", "1"}, {"data.dir", "/var/lib/conclave/controller"}},
        .schema = conclave::ControllerSettings(),
        .check = conclave::controller::Check,

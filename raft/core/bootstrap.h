@@ -28,10 +28,11 @@ struct RecoveredState {
   void Apply(const Write& write);
 };
 
-// Returns the state that `storage format` writes on each initial voter: a log with one VOTERS entry
-// at index 1 and term 1, and a hard state of term 1 without a vote, in which the voter is joining
-// (see quorum.h). All initial voters get the same log. A replica with an empty log is only an
-// observer, so controllers with empty disks cannot elect a leader and start a second history.
+// Returns the state that `node format-directory` writes on each initial voter: a log with one
+// VOTERS entry at index 1 and term 1, and a hard state of term 1 without a vote, in which the voter
+// is joining (see quorum.h). All initial voters get the same log. A replica with an empty log is
+// only an observer, so controllers with empty disks cannot elect a leader and start a second
+// history.
 RecoveredState FormatInitialVoters(const VoterSet& voters);
 
 }  // namespace conclave::raft

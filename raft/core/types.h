@@ -42,9 +42,9 @@ struct HardState {
   // The candidate that this replica voted for in `term`, which may be the replica itself. Empty if
   // it has not voted.
   std::optional<ReplicaKey> vote;
-  // For a voter: true from `storage format` until this replica holds all committed entries. The
-  // node may have had an earlier disk, whose votes and acknowledgements are lost; quorum.h has the
-  // rules for such voters.
+  // For a voter: true from `node format-directory` until this replica holds all committed entries.
+  // The node may have had an earlier disk, whose votes and acknowledgements are lost; quorum.h has
+  // the rules for such voters.
   bool joining = false;
   // The id of the quorum that owns this log. It is the null id until the replica knows that the id
   // is committed.

@@ -51,8 +51,7 @@ absl::StatusOr<VoterSet::Member> ParseVoter(const std::string& part) {
   member.endpoint = std::move(endpoint);
   const auto directory = DirectoryId::Parse(part.substr(hash + 1));
   if (!directory || directory->IsNone()) {
-    return Bad(part,
-               "has no directory id after the # (create one with 'conclave storage random-id')");
+    return Bad(part, "has no directory id after the # (create one with 'conclave node random-id')");
   }
   member.key = {.node = NodeId(id), .directory = *directory};
   return member;

@@ -125,7 +125,7 @@ class CliTest(unittest.TestCase):
         self.assertIn("UNKNOWN_TOPIC_OR_PARTITION", self.refused("topic", "delete", "once"))
         self.assertIn("UNKNOWN_TOPIC_OR_PARTITION", self.refused("topic", "describe", "once"))
         before = self.cluster.topics()
-        self.cluster.must("topic", "create", "checked", "--validate-only")
+        self.cluster.must("topic", "create", "checked", "--dry-run")
         self.assertEqual(self.cluster.topics(), before)
 
     def test_new_partitions_take_records_when_the_command_returns(self):

@@ -1,4 +1,4 @@
-"""Checks 'conclave client list', 'conclave top', and the quotas for requests and connections."""
+"""Checks 'conclave client list', 'conclave client list --watch', and the quotas for requests and connections."""
 
 import contextlib
 import json

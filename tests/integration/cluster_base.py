@@ -31,7 +31,13 @@ def output_of(*command, stdin=""):
 def _is_local(arguments):
     """Returns true if the command works on files or processes, and needs no address."""
     remote = [("cluster", verb) for verb in ("health", "upgrade", "bundle", "rolling-restart")]
-    return bool(arguments) and arguments[0] in ("cluster", "storage", "dump") and arguments[:2] not in remote
+    remote += [("cert", verb) for verb in ("revoke", "revoked", "list-revoked")]
+    while arguments and arguments[0] in ("--timeout", "--output"):
+        arguments = arguments[2:]
+    if arguments[:2] == ("quorum", "recover"):
+        return True
+    local = ("cluster", "storage", "dump", "node", "cert", "completion", "help")
+    return bool(arguments) and arguments[0] in local and arguments[:2] not in remote
 
 
 class ClusterBase:

@@ -75,7 +75,7 @@ class CompletionTest(unittest.TestCase):
         self.assertEqual(self.complete("conclave offsets set g pay"), ["payments"])
         # The shell needs a backslash before the space.
         self.assertEqual(self.complete("conclave consume --group my"), [r"my\ group:1"])
-        self.assertEqual(self.complete("conclave offsets get "), [r"my\ group:1"])
+        self.assertEqual(self.complete("conclave offsets describe "), [r"my\ group:1"])
         self.assertEqual(self.complete("conclave topic create "), [])
 
     def test_without_an_answer_there_are_no_names(self):

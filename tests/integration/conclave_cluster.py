@@ -97,7 +97,7 @@ class Cluster(ClusterBase):
         self.close()
 
     def add_user(self, name, *acl):
-        """Creates a user in a secure cluster, with the options `acl` of 'acl add'. Returns the path
+        """Creates a user in a secure cluster, with the options `acl` of 'acl create'. Returns the path
         of its credentials file. The password is in the file NAME.password next to it."""
         self.must("user", "add", name, "--generate-password",
                   os.path.join(self.dir, f"{name}.password"))

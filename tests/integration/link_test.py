@@ -345,7 +345,7 @@ class SecuredLinkTest(LinkCase):
         self.old.must("acl", "add", "--user", "shop", "--operation", "write", "--topic-prefix", "ord", "--transactional-id", "a b")
         self.expect_refusals()
         check = self.new.must("link", "check", *self.login)
-        self.assertIn("conclave user add shop\n", check)
+        self.assertIn("conclave user create shop\n", check)
         self.new.must(*shlex.split(next(line for line in check.splitlines() if "'a b'" in line))[1:])
         self.assertTrue(self.may("write", "--transactional-id", "a b"))
 

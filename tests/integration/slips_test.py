@@ -70,7 +70,7 @@ class SlipsTest(unittest.TestCase):
                        ["events", "--unset", "retention.ms"],
                        ["events", "--set", "retention.bytes=1GiB"],
                        ["events", "--set", "cleanup.policy=compact"]):
-            for mode in ([], ["--validate-only"]):
+            for mode in ([], ["--dry-run"]):
                 self.refused(1, "--allow-deletion", "topic", "alter", *change, *mode)
         self.assertEqual(self.setting("table", "cleanup.policy"), "compact")
         self.cluster.must("topic", "alter", "table", "--unset", "cleanup.policy",
@@ -88,7 +88,7 @@ class SlipsTest(unittest.TestCase):
         self.refused(2, "empty", "--bootstrap", "", "topic", "delete", "numbers")
         self.refused(2, "whole number", "topic", "elect-leader", "numbers", "--unclean",
                      "--partition", "")
-        # 'offsets get' shows -1 for a missing offset, and scripts pass that on.
+        # 'offsets describe' shows -1 for a missing offset, and scripts pass that on.
         self.refused(2, "not an offset", "topic", "delete-records", "numbers", "--partition", 0,
                      "--before=-1")
 

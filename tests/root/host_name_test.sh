@@ -6,10 +6,10 @@ trap 'kill $(jobs -p) 2>/dev/null || true; wait; cleanup' EXIT
 
 touch "$dir/hosts"
 mount --bind "$dir/hosts" /etc/hosts
-cluster=$(conclave storage random-id)
+cluster=$(conclave node random-id)
 
 format() {  # format ID [OPTION...]
-  conclave storage format --role controller --cluster-id="$cluster" --data-dir "$dir/$1" \
+  conclave node format-directory --role controller --cluster-id="$cluster" --data-dir "$dir/$1" \
     --node-id "$@" >/dev/null
 }
 
@@ -22,7 +22,7 @@ start() {  # start ID LISTENER [OPTION...]
   port=$(sed -n 's/^listening on .*://p' "$dir/out")
 }
 
-format 1 --initial-voters "1@$host:1#$(conclave storage random-id)"
+format 1 --initial-voters "1@$host:1#$(conclave node random-id)"
 start 1 "$host:0"
 export CONCLAVE_BOOTSTRAP=$host:$port
 echo "$(new_host) second.test" >"$dir/hosts"

@@ -12,8 +12,8 @@
 namespace conclave::tools {
 
 // The directories of this user's local clusters, in one text file. A new cluster uses the list to
-// avoid the ports of existing clusters, even stopped ones. Commands also use it to detect copies of
-// a cluster's directory (decision 0025).
+// avoid the ports of running clusters, even those of a killed node. Commands also use it to detect
+// copies of a cluster's directory (decision 0025).
 class ClusterRegistry {
  public:
   // Keeps its files in `directory`, which Lock() creates. `fs` must outlive this object.

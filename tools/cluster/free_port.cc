@@ -3,6 +3,7 @@
 #include <string>
 #include <utility>
 
+#include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/network/sockets/listening_sockets.h"
 
@@ -10,6 +11,12 @@ namespace conclave::tools {
 
 PortChooser::PortChooser(std::string host, std::set<uint16_t> reserved)
     : host_(std::move(host)), unavailable_(std::move(reserved)) {}
+
+absl::StatusOr<uint16_t> PortChooser::Take(uint16_t port) {
+  if (Listen({host_, port}).ok() && unavailable_.insert(port).second) return port;
+  return MakeError(v1::INVALID_REQUEST, "port ", port, " of ", host_,
+                   " is not free; choose another one");
+}
 
 absl::StatusOr<uint16_t> PortChooser::Choose(uint16_t preferred) {
   // Tries `preferred` and then every 20th port after it. Ports from 32768 on, which the system

@@ -18,6 +18,8 @@ class PortChooser {
 
   // Returns `preferred` if it is free, or else another port.
   absl::StatusOr<uint16_t> Choose(uint16_t preferred);
+  // Returns `port`, or INVALID_REQUEST if it is not free.
+  absl::StatusOr<uint16_t> Take(uint16_t port);
 
  private:
   std::string host_;

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <csignal>
 #include <filesystem>
 #include <map>
 #include <set>
@@ -57,14 +58,25 @@ int FirstKafkaPort(const std::string& host) {
   return is_private ? kFirstPrivateKafkaPort : kFirstKafkaPort;
 }
 
-absl::Status ChooseAddresses(const std::string& host, PortChooser& ports, LocalNode& node) {
+// Returns the port that the user has chosen, or a free one if `chosen` is 0.
+absl::StatusOr<uint16_t> ChoosePort(PortChooser& ports, int chosen, int usual) {
+  return chosen == 0 ? ports.Choose(static_cast<uint16_t>(usual))
+                     : ports.Take(static_cast<uint16_t>(chosen));
+}
+
+absl::Status ChooseAddresses(const std::string& host, PortChooser& ports, LocalNode& node,
+                             FirstPorts first = {}) {
+  const auto chosen = [&](int port) {
+    return port == 0 || node.role != NodeRole::kBroker ? 0 : port + node.id - 1;
+  };
   const int usual = LocalCluster::UsualPort(node);
-  ASSIGN_OR_RETURN(const auto port, ports.Choose(usual));
+  ASSIGN_OR_RETURN(const auto port, ChoosePort(ports, chosen(first.grpc), usual));
   node.listener = Endpoint{host, port};
   ASSIGN_OR_RETURN(const auto http, ports.Choose(usual + kHttpPortDistance));
   node.http = Endpoint{host, http};
   if (node.role == NodeRole::kController) return absl::OkStatus();
-  ASSIGN_OR_RETURN(const auto kafka, ports.Choose(FirstKafkaPort(host) + node.id - 1));
+  ASSIGN_OR_RETURN(const auto kafka,
+                   ChoosePort(ports, chosen(first.kafka), FirstKafkaPort(host) + node.id - 1));
   node.kafka = Endpoint{host, kafka};
   return absl::OkStatus();
 }
@@ -179,10 +191,11 @@ absl::Status CheckListener(const LocalNode& node, const Clock& clock, MonotonicT
     if (listening.ok() && node.kafka) listening = Listen(*node.kafka);
     if (listening.ok()) return absl::OkStatus();
     if (clock.Now() >= deadline) {
-      return MakeError(v1::INVALID_REQUEST, node.name,
-                       " cannot start: ", std::string(listening.status().message()),
-                       ". A cluster keeps its ports; a new one, started with another "
-                       "--dir, gets free ones");
+      return MakeError(
+          v1::INVALID_REQUEST, node.name,
+          " cannot start: ", std::string(listening.status().message()),
+          ". A cluster keeps its ports, so stop the program or the other local cluster that uses "
+          "this one. A new cluster, started with another --dir, gets free ones");
     }
     poll(nullptr, 0, kPortPollMs);
   }
@@ -215,7 +228,9 @@ std::set<uint16_t> LocalCluster::PortsOfOtherClusters(FileSystem& fs,
   for (const std::string& directory : *clusters) {
     const auto cluster = Read(fs, directory);
     // Skips a cluster that cannot be read. Commands that use that cluster report the error.
-    if (cluster.ok()) cluster->AddPorts(host, ports);
+    if (!cluster.ok()) continue;
+    // A cluster that another command has locked may be about to start.
+    if (!cluster->Running().empty() || !Lock(fs, directory).ok()) cluster->AddPorts(host, ports);
   }
   return ports;
 }
@@ -223,7 +238,8 @@ std::set<uint16_t> LocalCluster::PortsOfOtherClusters(FileSystem& fs,
 absl::StatusOr<LocalCluster> LocalCluster::Create(FileSystem& fs, const std::string& dir,
                                                   const std::string& host, int controllers,
                                                   int brokers, Random& random,
-                                                  Protection protection, int data_dirs, int racks) {
+                                                  Protection protection, int data_dirs, int racks,
+                                                  FirstPorts first) {
   LocalCluster cluster;
   cluster.dir_ = AbsolutePath(dir);
   cluster.console_ = LocalConsole(cluster.dir_, {});
@@ -241,7 +257,7 @@ absl::StatusOr<LocalCluster> LocalCluster::Create(FileSystem& fs, const std::str
     LocalNode node =
         ReadLocalNode(cluster.dir_, {.role = controller ? NodeRole::kController : NodeRole::kBroker,
                                      .id = controller ? i : i - controllers});
-    RETURN_IF_ERROR(ChooseAddresses(host, ports, node));
+    RETURN_IF_ERROR(ChooseAddresses(host, ports, node, first));
     node.has_tls = protection == Protection::kSecure;
     if (!controller) SetNewDataDirs(node, data_dirs);
     if (!controller && racks > 0) node.rack = absl::StrCat("rack-", (node.id - 1) % racks + 1);
@@ -330,6 +346,30 @@ std::string LocalCluster::RackWithFewestBrokers() const {
   }
   if (brokers.empty()) return "";
   return std::ranges::min_element(brokers, {}, [](const auto& rack) { return rack.second; })->first;
+}
+
+absl::Status LocalCluster::Delete(Duration timeout) {
+  RETURN_IF_ERROR(console_.Stop());
+  std::vector<std::string> paths = {console_.folder(), security().folder()};
+  for (const LocalNode& node : nodes_) {
+    const absl::Status sent = SendSignal(node.process, SIGKILL);
+    if (!sent.ok() && !absl::IsNotFound(sent)) return sent;
+    if (!WaitUntilGone(node.process, timeout))
+      return MakeError(v1::REQUEST_TIMED_OUT, node.name,
+                       " is still running, so nothing was deleted; try again");
+    paths.push_back(node.folder);
+  }
+  for (const LocalNode& node : decommissioned_) paths.push_back(node.folder);
+  // The cluster file goes last, so that the user can repeat an interrupted command.
+  paths.insert(paths.end(), {JoinPath(dir_, kClusterFileName), JoinPath(dir_, ".lock")});
+  std::error_code error;
+  for (const std::string& path : paths) {
+    std::filesystem::remove_all(path, error);
+    if (error) return MakeError(v1::STORAGE_ERROR, "cannot delete ", path, ": ", error.message());
+  }
+  // This fails, as it should, if the user has other files there.
+  rmdir(dir_.c_str());
+  return absl::OkStatus();
 }
 
 void LocalCluster::LeaveOutDecommissioned() {
@@ -491,7 +531,7 @@ absl::Status LocalCluster::Start(FileSystem& fs, const ProgramPaths& programs, L
   return saved;
 }
 
-absl::Status LocalCluster::ChooseConsoleAddress(FileSystem& fs) {
+absl::Status LocalCluster::ChooseConsoleAddress(FileSystem& fs, int chosen) {
   // The console has no certificate, so it must listen on loopback even if the nodes do not.
   const auto model = std::ranges::find_if(nodes_, [](const LocalNode& node) {
     return node.listener && node.listener->host.starts_with("127.");
@@ -503,7 +543,7 @@ absl::Status LocalCluster::ChooseConsoleAddress(FileSystem& fs) {
   std::set<uint16_t> reserved = PortsOfOtherClusters(fs, registry, host);
   AddPorts(host, reserved);
   PortChooser ports(host, std::move(reserved));
-  ASSIGN_OR_RETURN(const uint16_t port, ports.Choose(LocalConsole::kUsualPort));
+  ASSIGN_OR_RETURN(const uint16_t port, ChoosePort(ports, chosen, LocalConsole::kUsualPort));
   console_.set_listener({host, port});
   return Save(fs);
 }

@@ -20,6 +20,13 @@
 
 namespace conclave::tools {
 
+// The ports that the user has chosen for the first broker of a new cluster. Further brokers get the
+// next ports. 0: the usual port, or else a free one.
+struct FirstPorts {
+  int grpc = 0;
+  int kafka = 0;
+};
+
 // A cluster of real processes on this machine, for trials and for tests. One directory contains all
 // of it: `cluster.json` lists the nodes, and each node has a folder with its configuration, data
 // and log. No file of a node contains the directory's own path, so it can be moved, even
@@ -38,7 +45,7 @@ class LocalCluster {
 
   // Creates and formats a new cluster whose nodes listen on `host`, an IPv4 address of this
   // machine. A node gets its usual port, or another one if that is in use or belongs to another
-  // local cluster of this user, running or not. Each broker gets `data_dirs` data directories. Only
+  // running local cluster of this user. Each broker gets `data_dirs` data directories. Only
   // new nodes are formatted: a directory that is empty later may be a disk that is not mounted.
   // The brokers get the racks rack-1 to rack-`racks` round-robin, or none if `racks` is 0.
   // INVALID_REQUEST if `dir` already contains a cluster.
@@ -46,7 +53,8 @@ class LocalCluster {
                                              const std::string& host, int controllers, int brokers,
                                              Random& random,
                                              Protection protection = Protection::kLoopback,
-                                             int data_dirs = 1, int racks = 0);
+                                             int data_dirs = 1, int racks = 0,
+                                             FirstPorts first = {});
   // Loads the local cluster from its directory. NotFound if there is no cluster in `dir`.
   // INVALID_REQUEST, naming the other directory, if another copy of this cluster is running.
   static absl::StatusOr<LocalCluster> Load(FileSystem& fs, const std::string& dir);
@@ -55,6 +63,9 @@ class LocalCluster {
   // If `rack` is empty, the broker gets the rack with the fewest brokers, if there are racks. The
   // broker becomes the last of nodes(), and is not started. Pointers to nodes become invalid.
   absl::Status AddBroker(FileSystem& fs, const std::string& rack, Random& random);
+  // Kills all processes, and deletes the cluster's files. Other files in its directory stay, and so
+  // do data directories elsewhere.
+  absl::Status Delete(Duration timeout);
   // Moves decommissioned brokers from nodes() to decommissioned(). Load() has done this already.
   // Pointers to nodes become invalid.
   void LeaveOutDecommissioned();
@@ -95,6 +106,8 @@ class LocalCluster {
   // Starts the node's program unless it is running, and writes its process id to cluster.json.
   absl::Status Start(FileSystem& fs, const ProgramPaths& programs, LocalNode& node);
 
+  // Chooses the address for the next start of the console. If `chosen` is 0, a free port is chosen.
+  absl::Status ChooseConsoleAddress(FileSystem& fs, int chosen = 0);
   // Starts the web console unless it is running, and waits until it serves requests. `program` is
   // the path of `conclave`. The first call chooses the console's port, in the same way as for a
   // node. After an error, the console does not run.
@@ -117,7 +130,6 @@ class LocalCluster {
   std::string RackWithFewestBrokers() const;
   // Adds the ports that the nodes and the console use on `host`.
   void AddPorts(const std::string& host, std::set<uint16_t>& ports) const;
-  absl::Status ChooseConsoleAddress(FileSystem& fs);
   absl::Status CheckNoOtherCopyRuns(FileSystem& fs);
   absl::Status Save(FileSystem& fs) const;
 

@@ -38,19 +38,34 @@ class LocalClusterTest : public testing::Test {
   std::string host_ = NewLoopbackHost();
 };
 
-TEST_F(LocalClusterTest, StoppedClustersKeepTheirPorts) {
-  std::set<uint16_t> ports;
-  for (const char* name : {"a", "b", "c"}) {
-    const LocalCluster cluster = Create(name);
-    for (const LocalNode& node : cluster.nodes()) {
-      EXPECT_TRUE(ports.insert(node.listener->port).second) << node.name << " of " << name;
-    }
-  }
-  EXPECT_EQ(ports.size(), 9u);
+TEST_F(LocalClusterTest, OnlyClustersInUseReserveTheirPorts) {
+  const auto first = Create("a").nodes().back().kafka;
+  EXPECT_EQ(Create("b").nodes().back().kafka, first);
+  const auto starting = LocalCluster::Lock(fs_, Path("a"));
+  EXPECT_NE(Create("c").nodes().back().kafka, first);
+}
+
+TEST_F(LocalClusterTest, UsesTheChosenPortsOrFails) {
+  const auto create = [&](FirstPorts first) {
+    return LocalCluster::Create(fs_, Path("a"), host_, 1, 2, random_, Protection::kLoopback, 1, 0,
+                                first);
+  };
+  EXPECT_EQ(ErrorCodeOf(create({.grpc = 17000, .kafka = 17001}).status()), v1::INVALID_REQUEST);
+  EXPECT_EQ(create({.kafka = 17001})->KafkaBootstrap(), host_ + ":17001," + host_ + ":17002");
+}
+
+TEST_F(LocalClusterTest, DeleteRemovesOnlyTheFilesOfTheCluster) {
+  auto secure = LocalCluster::Create(fs_, Path("a"), host_, 1, 1, random_, Protection::kSecure);
+  LocalCluster inner = Create("a/other");
+  EXPECT_EQ(secure->Delete(Duration::Seconds(1)), absl::OkStatus());
+  EXPECT_TRUE(LocalCluster::Load(fs_, Path("a/other")).ok());
+  EXPECT_EQ(inner.Delete(Duration::Seconds(1)), absl::OkStatus());
+  EXPECT_TRUE(std::filesystem::is_empty(Path("a")));
 }
 
 TEST_F(LocalClusterTest, ConsolesKeepTheirPortsWhileTheyAreStopped) {
   for (const char* name : {"a", "b"}) Create(name);
+  const auto in_use = LocalCluster::Lock(fs_, Path("a"));
   for (const char* name : {"a", "b", "a"}) {
     auto cluster = LocalCluster::Load(fs_, Path(name));
     EXPECT_EQ(ErrorCodeOf(cluster->StartConsole(fs_, "/bin/false", Duration::Seconds(60))),

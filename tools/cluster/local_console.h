@@ -24,6 +24,8 @@ class LocalConsole {
   // ignored if it was started from a copy of that directory, or if its pid was reused.
   LocalConsole(std::string cluster, ClusterFileConsole stored);
 
+  // Returns the folder with the files of the console.
+  std::string folder() const;
   // Returns the entry for cluster.json.
   const ClusterFileConsole& stored() const { return stored_; }
   void set_listener(const Endpoint& listener) { stored_.listener = listener; }
@@ -47,7 +49,6 @@ class LocalConsole {
   absl::Status Stop();
 
  private:
-  std::string folder() const;
   std::string log_file() const;
 
   std::string cluster_;

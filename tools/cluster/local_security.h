@@ -23,6 +23,8 @@ class LocalSecurity {
   // `cluster` is the directory of the cluster, as an absolute path.
   explicit LocalSecurity(const std::string& cluster) : folder_(JoinPath(cluster, "security")) {}
 
+  const std::string& folder() const { return folder_; }
+
   // Returns true if the cluster was created with --secure.
   bool Exists() const;
   // Creates the CA, the certificates of the nodes and of the administrator, and the

@@ -45,7 +45,7 @@ absl::StatusOr<ClusterId> NodeFormatter::ClusterOfCertificate() const {
   if (node_.security.tls_dir.empty()) {
     return MakeError(v1::INVALID_CONFIG, node_.config_file,
                      " has no tls.dir, so the id of the cluster is unknown. Format "
-                     "this node with 'conclave storage format'");
+                     "this node with 'conclave node format-directory'");
   }
   const std::string file = TlsPaths::InDirectory(node_.security.tls_dir).cert_file;
   ASSIGN_OR_RETURN(const auto chain, Certificate::ReadAll(file));

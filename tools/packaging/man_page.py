@@ -10,8 +10,8 @@ import sys
 import time
 
 PAGES = {"conclave": 1, "conclave-broker": 1, "conclave-controller": 1, "conclave-install-node": 8}
-# The parts of a help text that list terms with their descriptions.
-LISTS = ("options:", "positionals:", "positional arguments:", "subcommands:")
+# The headings of a help text that begin like this list terms with their descriptions.
+LISTS = ("options", "arguments:", "positionals:", "positional arguments:", "commands")
 # A description begins in this column at the latest, also after a single space.
 DESCRIPTION_COLUMN = 30
 # The command that runs a program for another processor.
@@ -43,14 +43,15 @@ def convert(lines):
     roff, subcommands, heading = [], [], ""
     for line, next_line in zip(lines, lines[1:] + [""]):
         if not line.startswith(" "):
+            continues_sentence = heading and not heading.endswith((".", ":")) and not line.startswith("Usage:")
             heading = line.lower()
             if line:
-                roff += [".PP", escape(line)]
-        elif heading in LISTS:
+                roff += [escape(line)] if continues_sentence else [".PP", escape(line)]
+        elif heading.startswith(LISTS):
             term, description = split_item(line, next_line)
             if term:
                 roff += [".TP", f"\\fB{escape(term)}\\fR"]
-            if term and heading == "subcommands:":
+            if term and heading.startswith("commands"):
                 subcommands.append(re.split("[ ,]", term)[0])
             if description:
                 roff.append(escape(description))

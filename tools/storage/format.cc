@@ -83,7 +83,7 @@ absl::Status CheckRequest(const FormatRequest& request) {
   }
   if (request.cluster_id.IsNone()) {
     return Refused(
-        "the cluster id is missing; 'conclave storage random-id' generates one, which all nodes of "
+        "the cluster id is missing; 'conclave node random-id' generates one, which all nodes of "
         "the cluster must have");
   }
   if (request.initial_voters.empty()) return absl::OkStatus();

@@ -77,7 +77,7 @@ absl::StatusOr<StoredMetadata> ReadStoredMetadata(FileSystem& fs, const std::str
   if (absl::IsNotFound(identity.status())) {
     return MakeError(v1::INVALID_REQUEST, directory, " is not a data directory: it has no ",
                      kIdentityFileName,
-                     ". Check the path, or see 'conclave storage format --help'");
+                     ". Check the path, or see 'conclave node format-directory --help'");
   }
   if (!identity.ok()) return identity.status();
   RETURN_IF_ERROR(ReadStoredLevel(fs, directory, ThisRelease()).status());

@@ -136,7 +136,7 @@ void PromotionObstacles::CheckGroup(const std::string& name, const MirroredGroup
           named, "its offset ", wanted, " in ", where, " is not copied yet",
           group.has_members_here
               ? ", because the group has members in this cluster; stop them for a moment"
-              : "; see 'conclave link status'"));
+              : "; see 'conclave link describe'"));
     }
     if (bounds.ok() && position.here < std::min(wanted, bounds->start.value()) &&
         !group.has_members_here && !group.is_share_group) {

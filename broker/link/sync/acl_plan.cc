@@ -91,7 +91,7 @@ absl::Status CheckSourceAcl(const v1::Acl& acl) {
   if (!acl.principal().starts_with(kUserPrefix)) {
     return MakeError(v1::POLICY_VIOLATION,
                      "a role or a group can have other members here. Check them, and create the "
-                     "ACLs with 'conclave acl add'");
+                     "ACLs with 'conclave acl create'");
   }
   return CheckSubject(UserNameIn(acl.principal()));
 }
@@ -128,7 +128,7 @@ bool AclPlan::LeaveAlone(const std::string& group, const AclSet& present) {
     if (present.Contains(acl)) continue;
     omissions.insert(absl::StrCat("the ACL '", SourceText(ToText(acl)),
                                   "' is not copied, because the group is in use here. Create it "
-                                  "with 'conclave acl add --deny'"));
+                                  "with 'conclave acl create --deny'"));
   }
   return lacks_permission;
 }
@@ -157,7 +157,7 @@ void AclPlan::ReportSurplus(const std::vector<v1::Acl>& own, const std::vector<v
       continue;
     omissions.insert(absl::StrCat(
         "the ACL '", SourceText(ToText(acl)),
-        "' exists only here. If it was revoked at the source, run 'conclave acl remove'"));
+        "' exists only here. If it was revoked at the source, run 'conclave acl delete'"));
   }
 }
 
@@ -175,7 +175,7 @@ void AclPlan::KeepNeededDenials(const std::vector<v1::Acl>& copied, const std::v
     omissions.insert(
         absl::StrCat("the source has removed the ACL '", SourceText(ToText(denial)),
                      "'. It stays, because '", SourceText(ToText(*restricted)),
-                     "' exists only here. Remove one of them with 'conclave acl remove'"));
+                     "' exists only here. Remove one of them with 'conclave acl delete'"));
   }
 }
 

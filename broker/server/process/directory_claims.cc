@@ -62,10 +62,11 @@ absl::Status CheckPair(const DirectoryClaim& first, const DirectoryClaim& second
                      second.identity->cluster_id.ToString(), ". Nothing was changed");
   }
   if (first.identity->directory_id != second.identity->directory_id) return absl::OkStatus();
-  return MakeError(v1::INVALID_CONFIG,
-                   both +
-                       " have the same id, so one is a copy of the other. Remove the copy from "
-                       "the setting, and format each directory with 'conclave storage format'");
+  return MakeError(
+      v1::INVALID_CONFIG,
+      both +
+          " have the same id, so one is a copy of the other. Remove the copy from "
+          "the setting, and format each directory with 'conclave node format-directory'");
 }
 
 // Replaces the usual advice to format an empty directory. The disk may only be unmounted, and
@@ -78,7 +79,7 @@ void AdviseToMount(std::vector<DirectoryClaim>& claims) {
     claim.identity = MakeError(v1::INVALID_CONFIG, claim.path,
                                " is not formatted, or does not exist. If its disk is not "
                                "mounted, mount it. Format only a new disk: ",
-                               "conclave storage format --data-dir ",
+                               "conclave node format-directory --data-dir ",
                                std::filesystem::absolute(claim.path).string(), " --like ",
                                std::filesystem::absolute(online->path).string());
   }

@@ -69,7 +69,7 @@ absl::StatusOr<Offset> TargetOf(const Replica& replica, int64_t asked) {
                    " cannot be deleted. The log start offset is ", replica.reader().start().value(),
                    " and the high watermark is ", high_watermark.value(),
                    ". Use an offset up to the high watermark, or delete all records "
-                   "with '--before end' (-1 in a request)");
+                   "with '--before latest' (-1 in a request)");
 }
 
 bool ReachesIntoTransaction(const ReplicaManager& replicas,

@@ -59,7 +59,14 @@ std::optional<int64_t> ParseDuration(std::string_view text, int64_t unit_ms) {
   return *ms / unit_ms;
 }
 
-std::optional<int64_t> ParseSize(std::string_view text) { return Parse(text, kSizes); }
+std::optional<int64_t> ParseSize(std::string_view text) {
+  // Tables show "1 GiB", and users copy that.
+  std::string joined(text);
+  const size_t unit = joined.find_first_not_of("0123456789");
+  if (unit > 0 && unit < joined.size() && joined[unit] == ' ' && joined[unit + 1] > '9')
+    joined.erase(unit, 1);
+  return Parse(joined, kSizes);
+}
 
 std::string DurationWithUnit(int64_t ms) { return WithUnit(ms, kDurations); }
 

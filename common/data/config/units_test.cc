@@ -30,6 +30,8 @@ TEST(UnitsTest, PrintsTheGreatestWholeUnit) {
   EXPECT_EQ(DurationWithUnit(1500), "1500ms");
   EXPECT_EQ(DurationWithUnit(0), "0ms");
   EXPECT_EQ(SizeWithUnit(3 << 20), "3MiB");
+  EXPECT_EQ(ParseSize("3 MiB"), 3 << 20);
+  EXPECT_EQ(ParseSize("3 0MiB"), std::nullopt);
 }
 
 TEST(UnitsTest, SettingsAreStoredInTheirOwnUnit) {

@@ -84,7 +84,7 @@ absl::StatusOr<Identity> Parse(const std::string& path, const std::string& text)
 
 // Uses the absolute path, because the operator may run the command in another working directory.
 std::string FormatCommand(const std::string& directory, NodeRole role, int32_t node_id) {
-  return absl::StrCat("conclave storage format --role ", RoleName(role), " --data-dir ",
+  return absl::StrCat("conclave node format-directory --role ", RoleName(role), " --data-dir ",
                       std::filesystem::absolute(directory).string(), " --node-id ", node_id,
                       " --cluster-id <id>",
                       role == NodeRole::kController ? " [--initial-voters <voters>]" : "");

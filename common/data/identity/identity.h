@@ -12,8 +12,8 @@
 #include "common/base/types/node_name.h"
 
 // The identity of a data directory: which node it belongs to. It is stored in the file
-// meta.properties, which `conclave storage format` writes once and which never changes. A node
-// refuses to start on the directory of another node (docs/formats.md).
+// meta.properties, which `conclave node format-directory` writes once and which never changes. A
+// node refuses to start on the directory of another node (docs/formats.md).
 namespace conclave {
 
 struct Identity {

@@ -47,9 +47,10 @@ TEST_F(IdentityTest, RoundTrips) {
 TEST_F(IdentityTest, TheErrorForAnEmptyDirectoryShowsHowToFormatIt) {
   const auto read = Open();
   EXPECT_EQ(ErrorCodeOf(read.status()), v1::INVALID_CONFIG);
-  EXPECT_NE(read.status().message().find("conclave storage format --role controller --data-dir " +
-                                         directory_ + " --node-id 2"),
-            std::string::npos)
+  EXPECT_NE(
+      read.status().message().find("conclave node format-directory --role controller --data-dir " +
+                                   directory_ + " --node-id 2"),
+      std::string::npos)
       << read.status();
 }
 

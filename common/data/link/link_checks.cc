@@ -67,7 +67,7 @@ absl::StatusOr<std::vector<TopicId>> FindLinkedTopics(const MetadataImage& image
         topic == nullptr ? nullptr : image.links().FindTopic(topic->id);
     if (linked == nullptr || linked->link_id() != link.id()) {
       return MakeError(v1::RESOURCE_NOT_FOUND, "link \"", link.name(), "\" has no topic \"", name,
-                       "\"; 'conclave link status ", link.name(), "' lists its topics");
+                       "\"; 'conclave link describe ", link.name(), "' lists its topics");
     }
     topics.push_back(topic->id);
   }

@@ -29,7 +29,7 @@ const v1::LinkRecord* LinkState::Find(const std::string& name) const {
 absl::StatusOr<const v1::LinkRecord*> LinkState::Get(const std::string& name) const {
   if (const v1::LinkRecord* link = Find(name)) return link;
   return MakeError(v1::RESOURCE_NOT_FOUND, "link \"", name,
-                   "\" does not exist; 'conclave link status' lists all links");
+                   "\" does not exist; 'conclave link describe' lists all links");
 }
 
 std::vector<TopicId> LinkState::TopicsOf(uint64_t link) const {

@@ -44,12 +44,12 @@ std::string ExplainTlsFailure(TlsFailure failure, const std::string& endpoint,
              " does not offer TLS, but this client uses it. Set tls.dir on that node, or connect "
              "without TLS";
     case TlsFailure::kServerNotTrusted:
-      return absl::StrCat("the certificate of ", endpoint, " is not signed by an authority ",
-                          ca_file.empty() ? "of this system" : "in " + ca_file,
-                          ", or it has expired. ",
-                          ca_file.empty() ? "Set ca.file in the client's file to" : "Use",
-                          " the ca.crt of that cluster; 'conclave cert show' on the node shows the "
-                          "authority and the dates");
+      return absl::StrCat(
+          "the certificate of ", endpoint, " is not signed by an authority ",
+          ca_file.empty() ? "of this system" : "in " + ca_file, ", or it has expired. ",
+          ca_file.empty() ? "Set ca.file in the client's file to" : "Use",
+          " the ca.crt of that cluster; 'conclave cert describe' on the node shows the "
+          "authority and the dates");
     case TlsFailure::kWrongHost:
       return absl::StrCat("the certificate of ", endpoint, " is not valid for the host ",
                           endpoint.substr(0, endpoint.rfind(':')),

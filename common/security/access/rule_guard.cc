@@ -232,7 +232,7 @@ absl::Status RuleGuard::DenyByAcls(const AclSet::Request& request) {
   std::string advice =
       acl ? "An ACL denies it; an administrator can see which with 'conclave acl explain" +
                 arguments
-          : "An administrator can allow it with 'conclave acl add" + arguments;
+          : "An administrator can allow it with 'conclave acl create" + arguments;
   if (acl && acl->principal() == client_.login.subject) {
     advice = absl::StrCat("An ACL for the subject of its certificate, ", acl->principal(),
                           ", denies it; an administrator can see it with 'conclave acl list");
@@ -294,7 +294,7 @@ absl::Status RuleGuard::CheckProducer() {
   if (ErrorCodeOf(allowed) != v1::CLUSTER_AUTHORIZATION_FAILED) return allowed;
   return MakeError(v1::CLUSTER_AUTHORIZATION_FAILED, client_.login.principal,
                    " may not write to any topic. An administrator can allow it with "
-                   "'conclave acl add --user ",
+                   "'conclave acl create --user ",
                    AsArgument(UserOf(client_.login)),
                    " --producer --topic NAME'. If such an ACL exists, another one "
                    "denies the writes; 'conclave acl list' shows all");

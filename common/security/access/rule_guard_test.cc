@@ -36,7 +36,7 @@ class RuleGuardTest : public GateTest {
 TEST_F(RuleGuardTest, AnOpenStreamFollowsTheAclsAndThePassword) {
   const auto guard = Guard(fetch_);
   EXPECT_THAT(guard->CheckItem("t").ToString(),
-              HasSubstr("conclave acl add --user ada --operation read --topic t'"));
+              HasSubstr("conclave acl create --user ada --operation read --topic t'"));
   EXPECT_THAT(audited_,
               HasSubstr(R"("operation":"read","resource":"topic:t","reason":"no ACL allows it")"));
   SetAcl(read_);
@@ -115,7 +115,8 @@ TEST_F(RuleGuardTest, ManyDeniedItemsCostLittle) {
   for (int i = 0; i <= 10'000; ++i) request.add_topics();
   const auto guard = Guard(create);
   EXPECT_THAT(guard->CheckMessage(request).ToString(), HasSubstr("has 10001 topics"));
-  for (int i = 0; i < 100; ++i) ASSERT_THAT(guard->CheckItem("t").ToString(), HasSubstr("acl add"));
+  for (int i = 0; i < 100; ++i)
+    ASSERT_THAT(guard->CheckItem("t").ToString(), HasSubstr("acl create"));
   EXPECT_EQ(guard->CheckItem("t").message(), "the user lacks the permission");
 }
 

@@ -106,7 +106,7 @@ absl::Status CheckDirectories(const MetadataImage& image, const Broker& broker) 
         MakeError(v1::POLICY_VIOLATION, "broker ", broker.id.value(),
                   " was decommissioned, so it is not a part of the cluster any more. To "
                   "use this machine again, empty its data directories and format them "
-                  "with 'conclave storage format'"),
+                  "with 'conclave node format-directory'"),
         v1::Error::BROKER_DECOMMISSIONED);
   }
   for (const auto& [id, other] : image.brokers()) {
@@ -118,7 +118,7 @@ absl::Status CheckDirectories(const MetadataImage& image, const Broker& broker) 
           " has directory ", directory.id.ToString(), ", which belongs to broker ", id.value(),
           " at ", other.endpoint,
           ": the data directory was copied. Format an empty one for this broker with 'conclave "
-          "storage format', or unregister broker ",
+          "node format-directory', or unregister broker ",
           id.value(), " if it will not return");
     }
   }

@@ -76,8 +76,9 @@ absl::StatusOr<std::vector<v1::Acl>> ReadUsualForm(const FileTable& table) {
   }
   auto acls = options.ToAcls();
   if (acls.ok()) return acls;
-  return table.Error(absl::StrCat(
-      acls.status().message(), " (the keys of [[acl]] are the options of 'acl add' without --)"));
+  return table.Error(
+      absl::StrCat(acls.status().message(),
+                   " (the keys of [[acl]] are the options of 'acl create' without --)"));
 }
 
 // Returns the value from 1 to `greatest` that has this name; 0 if there is none.

@@ -8,8 +8,8 @@
 #include "conclave/v1/security_types.pb.h"
 #include "tools/cli/apply/file_table.h"
 
-// A table `[[acl]]` has one of two forms. The usual form has the options of 'conclave acl add' as
-// keys, and refuses ACLs that are probably mistakes. Kafka's tools can create such ACLs, so the
+// A table `[[acl]]` has one of two forms. The usual form has the options of 'conclave acl create'
+// as keys, and refuses ACLs that are probably mistakes. Kafka's tools can create such ACLs, so the
 // exact form, which has the key `resource-type`, can describe every ACL.
 namespace conclave::tools {
 

@@ -51,7 +51,7 @@ void AddExportCommand(Command& app, const Globals& globals, Run& run) {
       ->Check(OneOf(SectionKeys()));
   command->Footer(
       "The file has no users, passwords, internal topics or records. It lacks the topics that you "
-      "may not describe.\nExample: conclave export > cluster.toml\nSee docs/topics-as-code.md.");
+      "may not describe.\nSee docs/topics-as-code.md.");
   command->OnParsed([&globals, &run, only] {
     run = [&globals, only] {
       return WithSession(

@@ -11,7 +11,8 @@ enum class Suggestion { kNothing, kWords, kTopics, kGroups, kFiles };
 
 // An option such as "--format", or an argument such as the name of a topic.
 struct OptionDescription {
-  // All names with their hyphens, such as "-h" and "--help". Empty for an argument.
+  // The names with their hyphens, such as "-h" and "--help", without hidden spellings. Empty for an
+  // argument.
   std::vector<std::string> names;
   // True if the option takes a value; false for a flag.
   bool takes_value = false;
@@ -20,6 +21,16 @@ struct OptionDescription {
   Suggestion suggestion = Suggestion::kNothing;
   // The values that shell completion offers if `suggestion` is kWords.
   std::vector<std::string> words = {};
+  // The placeholder for the value in the help, such as FILE.
+  std::string value_name = {};
+  std::string help = {};
+  // Empty if the help shows no default.
+  std::string default_value = {};
+  bool is_required = false;
+  // The options without which this one is refused.
+  std::vector<std::string> needs = {};
+  // The heading under which the help lists the option.
+  std::string heading = "Options";
 };
 
 // A command and the commands below it. Hidden commands are left out.
@@ -27,6 +38,15 @@ struct CommandDescription {
   std::string name;
   std::vector<OptionDescription> options;
   std::vector<CommandDescription> commands = {};
+  // The first sentence also appears in the help of the group.
+  std::string help = {};
+  std::string footer = {};
+  // Whole lines for a shell.
+  std::vector<std::string> examples = {};
+  // The heading under which the help of the group lists the command.
+  std::string heading = "Commands";
+  // The options of the program that this command refuses, because they would have no effect.
+  std::vector<std::string> refused_options = {};
 };
 
 }  // namespace conclave::tools

@@ -1,16 +1,21 @@
 #include "tools/cli/base/command_line.h"
 
+#include <glog/logging.h>
+
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <iostream>
 #include <type_traits>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "common/base/bytes/utf8.h"
 #include "tools/cli/base/cli.h"
+#include "tools/cli/base/help_text.h"
 #include "tools/cli/base/suggest.h"
 
 namespace conclave::tools {
@@ -36,12 +41,11 @@ constexpr bool kIsInteger<std::vector<Value>> = kIsInteger<Value>;
 
 ValueCheck Range(int64_t least, int64_t greatest) {
   return {[least, greatest](const std::string& text) -> std::string {
-            int64_t number = 0;
-            if (absl::SimpleAtoi(text, &number) && number >= least && number <= greatest) return "";
-            return absl::StrCat("\"", ToValidUtf8(text), "\" is not a whole number from ", least,
-                                " to ", greatest);
-          },
-          absl::StrCat("[", least, " - ", greatest, "]")};
+    int64_t number = 0;
+    if (absl::SimpleAtoi(text, &number) && number >= least && number <= greatest) return "";
+    return absl::StrCat("\"", ToValidUtf8(text), "\" is not a whole number from ", least, " to ",
+                        greatest);
+  }};
 }
 
 ValueCheck OneOf(std::vector<std::string> words) {
@@ -50,7 +54,7 @@ ValueCheck OneOf(std::vector<std::string> words) {
             if (std::find(words.begin(), words.end(), text) != words.end()) return "";
             return absl::StrCat("\"", ToValidUtf8(text), "\" is not one of ", list);
           },
-          absl::StrCat("{", list, "}"), words};
+          "", words};
 }
 
 // --- Option
@@ -61,8 +65,9 @@ Option* Option::Required() {
 }
 
 Option* Option::Check(const ValueCheck& check) {
-  option_->check(CLI::Validator([check = check.check](std::string& text) { return check(text); },
-                                check.description));
+  option_->check(
+      CLI::Validator([check = check.check](std::string& text) { return check(text); }, ""));
+  if (!check.value_name.empty()) value_name_ = check.value_name;
   if (!check.words.empty()) {
     suggestion_ = Suggestion::kWords;
     words_ = check.words;
@@ -91,7 +96,7 @@ Option* Option::ShowDefault() {
 }
 
 Option* Option::ValueName(const std::string& name) {
-  option_->type_name(name);
+  value_name_ = name;
   return this;
 }
 
@@ -111,6 +116,28 @@ Option* Option::OneValuePerUse() {
 }
 
 size_t Option::count() const { return option_->count(); }
+
+OptionDescription Option::Describe() const {
+  OptionDescription described;
+  for (const std::string& name : option_->get_snames()) described.names.push_back("-" + name);
+  if (!option_->get_lnames().empty())
+    described.names.push_back("--" + option_->get_lnames().front());
+  described.takes_value = option_->get_items_expected_max() > 0;
+  described.repeats = option_->get_items_expected_max() > 1;
+  described.suggestion = suggestion_;
+  described.words = words_;
+  const std::string& name = option_->get_single_name();
+  described.value_name =
+      value_name_.empty() ? absl::AsciiStrToUpper(name.substr(name.rfind('-') + 1)) : value_name_;
+  described.help = option_->get_description();
+  described.default_value = option_->get_default_str();
+  described.is_required = option_->get_required();
+  for (const CLI::Option* needed : option_->get_needs())
+    described.needs.push_back(needed->get_name());
+  std::ranges::sort(described.needs);
+  described.heading = option_->get_group();
+  return described;
+}
 
 // --- Command
 
@@ -134,7 +161,9 @@ Option* Command::Keep(CLI::Option* option) {
 template <class Value>
 Option* Command::AddOption(const std::string& name, Value& variable, const std::string& help) {
   Option* option = Keep(app_->add_option(name, variable, help));
-  return kIsInteger<Value> ? option->Transform(&ToDecimal) : option;
+  return kIsInteger<Value>
+             ? option->Transform(&ToDecimal)->ValueName(name.starts_with('-') ? "N" : "")
+             : option;
 }
 
 // The library would store nullopt for an empty text.
@@ -166,30 +195,60 @@ Option* Command::AddFlag(const std::string& name, bool& variable, const std::str
 
 void Command::Hide() { app_->group(""); }
 
-void Command::Footer(const std::string& text) { app_->footer(text); }
+void Command::OptionsHeading(const std::string& heading) {
+  app_->option_defaults()->group(heading);
+}
+
+Option* Command::OptionNamed(const std::string& name) {
+  const CLI::Option* option = app_->get_option(name);
+  return std::ranges::find_if(options_, [&](const auto& known) { return known->Wraps(option); })
+      ->get();
+}
+
+Command* Command::Find(const std::string& name) const {
+  for (const auto& command : commands_) {
+    if (command->app_->check_name(name)) return command.get();
+  }
+  return nullptr;
+}
+
+Command& Command::CommandNamed(const std::string& path) {
+  Command* command = this;
+  for (const auto word : absl::StrSplit(path, ' ', absl::SkipEmpty())) {
+    command = command->Find(std::string(word));
+    CHECK(command != nullptr) << "there is no command " << path;
+  }
+  return *command;
+}
+
+const Command& Command::Parsed() const {
+  for (const auto& command : commands_) {
+    if (command->app_->parsed()) return command->Parsed();
+  }
+  return *this;
+}
+
+void Command::OtherName(const std::string& name) {
+  const auto has_name = [&](CLI::App* other) { return other->check_name(name); };
+  if (std::ranges::none_of(app_->get_parent()->get_subcommands(nullptr), has_name))
+    app_->alias(name);
+}
 
 void Command::OnParsed(std::function<void()> parsed) { app_->callback(std::move(parsed)); }
 
-OptionDescription Command::DescribeOption(const CLI::Option* option) const {
-  OptionDescription described;
-  for (const std::string& name : option->get_snames()) described.names.push_back("-" + name);
-  for (const std::string& name : option->get_lnames()) described.names.push_back("--" + name);
-  described.takes_value = option->get_items_expected_max() > 0;
-  described.repeats = option->get_items_expected_max() > 1;
-  // The library's own options, such as --help, have no wrapper.
-  const auto wrapper = std::find_if(options_.begin(), options_.end(),
-                                    [&](const auto& known) { return known->Wraps(option); });
-  if (wrapper != options_.end()) {
-    described.suggestion = (*wrapper)->suggestion();
-    described.words = (*wrapper)->words();
+OptionDescription Command::DescribeOption(CLI::Option* option) const {
+  for (const auto& known : options_) {
+    if (known->Wraps(option)) return known->Describe();
   }
-  return described;
+  // The library's own options, such as --help, have no wrapper.
+  return Option(option).Describe();
 }
 
 CommandDescription Command::Describe() const {
-  CommandDescription described;
+  CommandDescription described = help_;
   described.name = app_->get_name();
-  for (const CLI::Option* option : std::as_const(*app_).get_options()) {
+  described.help = app_->get_description();
+  for (CLI::Option* option : app_->get_options()) {
     described.options.push_back(DescribeOption(option));
   }
   for (const auto& command : commands_) {
@@ -211,30 +270,42 @@ CommandLine::~CommandLine() = default;
 
 void CommandLine::AddHelpCommand() {
   Command* help = root_->AddCommand("help", "Show the help of the program or of a command");
-  help->AddOption("command", help_words_, "For example: topic create");
+  help->AddOption("command", help_words_, "Words of the command");
   help->OnParsed([this] { wants_help_ = true; });
 }
 
 int CommandLine::ShowHelp(const std::vector<std::string>& words) const {
-  const CLI::App* at = app_.get();
+  const Command* at = root_.get();
   for (const std::string& word : words) {
-    const auto known = at->get_subcommands([&](const CLI::App* a) { return a->check_name(word); });
-    if (known.empty()) {
+    at = at->Find(word);
+    if (at == nullptr) {
       const std::string why = ExplainUnknown(*app_, words);
       std::cerr << "conclave: " << (why.empty() ? "there is no command '" + word + "'" : why)
                 << std::endl;
       return kWrongUsage;
     }
-    at = known.front();
   }
-  // App::help() would describe the command that was parsed, which is "help". The usage line names
-  // the groups above the command.
-  std::string name = at->get_name();
-  for (const CLI::App* up = at->get_parent(); up != nullptr; up = up->get_parent()) {
-    name = up->get_name() + " " + name;
+  return ShowHelpOf(*at);
+}
+
+int CommandLine::ShowHelpOf(const Command& command) const {
+  std::vector<std::string> globals;
+  for (const CLI::Option* option : app_->get_options()) {
+    const std::string name = option->get_name();
+    if (&command != root_.get() && option != app_->get_version_ptr() &&
+        std::ranges::count(command.help_.refused_options, name) == 0)
+      globals.push_back(name);
   }
-  std::cout << at->get_formatter()->make_help(at, name, CLI::AppFormatMode::Normal) << std::flush;
+  std::cout << HelpText(command.Describe(), FullName(command.app_), globals) << std::flush;
   return kDone;
+}
+
+void CommandLine::CheckGlobalOptions(const Command& command) const {
+  for (const std::string& name : command.help_.refused_options) {
+    if (app_->count(name) > 0)
+      throw WrongUsage(name + " would have no effect on '" + FullName(command.app_) +
+                       "'; leave it out");
+  }
 }
 
 namespace {
@@ -261,12 +332,13 @@ void RemoveMarksIn(CLI::App& app) {
 }  // namespace
 
 std::optional<int> CommandLine::Parse(int argc, char** argv) {
-  // The help command is added last, so that it is the last one in the list of commands.
-  AddHelpCommand();
   RemoveMarksIn(*app_);
-  if (argc > 0) app_->name(argv[0]);
+
   try {
     app_->parse(ReversedWordsWithMarks(argc, argv));
+    CheckGlobalOptions(root_->Parsed());
+  } catch (const CLI::CallForHelp&) {
+    return ShowHelpOf(root_->Parsed());
   } catch (const CLI::ParseError& error) {
     if (error.get_exit_code() == 0) {
       app_->exit(error);

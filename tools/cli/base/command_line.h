@@ -24,8 +24,8 @@ namespace conclave::tools {
 // the text is valid.
 struct ValueCheck {
   std::function<std::string(const std::string& text)> check;
-  // The description of the allowed values in the help; may be empty.
-  std::string description = {};
+  // The placeholder for such values in the help, such as KEY=VALUE; may be empty.
+  std::string value_name = {};
   // All allowed values, if they are a fixed set.
   std::vector<std::string> words = {};
 };
@@ -58,7 +58,8 @@ class Option {
   Option* Needs(const Option* other);
   // Shows the variable's current value as the default in the help.
   Option* ShowDefault();
-  // Sets the name of the value in the help, such as TIME. By default it is the value's type.
+  // Sets the name of the value in the help, such as TIME. By default it is N for a number, and
+  // otherwise the last word of the option's name.
   Option* ValueName(const std::string& name);
   // Sets what shell completion offers as the option's value. A OneOf() check sets this
   // automatically.
@@ -73,15 +74,13 @@ class Option {
 
   // Returns true if this object wraps the given CLI11 option.
   bool Wraps(const CLI::Option* option) const { return option_ == option; }
-  // The kind of values that shell completion offers, and the fixed list of values for
-  // Suggestion::kWords.
-  Suggestion suggestion() const { return suggestion_; }
-  const std::vector<std::string>& words() const { return words_; }
+  OptionDescription Describe() const;
 
  private:
   CLI::Option* const option_;
   Suggestion suggestion_ = Suggestion::kNothing;
   std::vector<std::string> words_;
+  std::string value_name_;
 };
 
 // A command, such as "topic create", or a group of commands, such as "topic". Lives as long as the
@@ -97,15 +96,31 @@ class Command {
   Command* AddGroup(const std::string& name, const std::string& help);
 
   // Adds an option ("--name") or an argument ("name"), whose value is stored in the variable. The
-  // variable must outlive the parsing. It keeps its value if the option is not used.
+  // variable must outlive the parsing. It keeps its value if the option is not used. In
+  // "--new,--old", the second name works, but is hidden.
   template <class Value>
   Option* AddOption(const std::string& name, Value& variable, const std::string& help);
   Option* AddFlag(const std::string& name, bool& variable, const std::string& help);
 
+  // Lists the options that are added from now on under this heading, which must begin with
+  // "Options".
+  void OptionsHeading(const std::string& heading);
+
+  // These functions return an existing option, and an existing command such as "topic list".
+  Option* OptionNamed(const std::string& name);
+  Command& CommandNamed(const std::string& path);
+
+  // Lists the command under this heading, which must begin with "Commands".
+  void Heading(const std::string& heading) { help_.heading = heading; }
+  void Example(const std::string& line) { help_.examples.push_back(line); }
+  // Adds a hidden name for the command, unless another command of its group has that name.
+  void OtherName(const std::string& name);
+  // Refuses an option of the program that would have no effect on this command.
+  void Refuse(const std::string& option) { help_.refused_options.push_back(option); }
   // Leaves the command out of the help, of error messages and of Describe().
   void Hide();
   // Sets the text below the options in the command's help.
-  void Footer(const std::string& text);
+  void Footer(const std::string& text) { help_.footer = text; }
   // Sets a function that is called if the command line names this command, after the options have
   // their values.
   void OnParsed(std::function<void()> parsed);
@@ -114,12 +129,20 @@ class Command {
   CommandDescription Describe() const;
 
  private:
-  OptionDescription DescribeOption(const CLI::Option* option) const;
+  friend class CommandLine;
+
+  // Returns the command with this name directly below this one, or null.
+  Command* Find(const std::string& name) const;
+  // Returns the lowest command that the parsed command line names.
+  const Command& Parsed() const;
+  OptionDescription DescribeOption(CLI::Option* option) const;
   Option* Keep(CLI::Option* option);
 
   CLI::App* const app_;
   std::vector<std::unique_ptr<Command>> commands_;
   std::vector<std::unique_ptr<Option>> options_;
+  // The parts of the description that the library does not store.
+  CommandDescription help_;
 };
 
 template <>
@@ -133,6 +156,8 @@ class CommandLine {
   ~CommandLine();
 
   Command& root() { return *root_; }
+  // Adds the command 'help'.
+  void AddHelpCommand();
 
   // Parses the command line and calls the OnParsed function of the command. Returns nullopt if the
   // program must run the command now. Otherwise help, the version or an error was printed, and the
@@ -140,8 +165,9 @@ class CommandLine {
   std::optional<int> Parse(int argc, char** argv);
 
  private:
-  void AddHelpCommand();
   int ShowHelp(const std::vector<std::string>& words) const;
+  int ShowHelpOf(const Command& command) const;
+  void CheckGlobalOptions(const Command& command) const;
 
   const std::unique_ptr<CLI::App> app_;
   const std::unique_ptr<Command> root_;

@@ -51,7 +51,7 @@ ValueCheck Number(double least, double most) {
             if (absl::SimpleAtod(text, &number) && number >= least && number <= most) return "";
             return absl::StrCat("\"", ToValidUtf8(text), "\" is not ", wanted);
           },
-          absl::StrCat("[", least, " - ", most, "]")};
+          "N"};
 }
 
 ValueCheck GroupName() {
@@ -79,23 +79,25 @@ ValueCheck NotEmpty() {
 ValueCheck KeyValue() {
   auto seen = std::make_shared<std::set<std::string>>();
   return {[seen](const std::string& text) -> std::string {
-    const std::string shown = ToValidUtf8(text);
-    if (!IsValidUtf8(text)) return absl::StrCat("\"", shown, "\" is not valid UTF-8");
-    const size_t equals = text.find('=');
-    if (equals == std::string::npos || equals == 0) {
-      return absl::StrCat("\"", shown, "\" is not written key=value");
-    }
-    const std::string key = text.substr(0, equals);
-    if (seen->insert(key).second) return "";
-    return absl::StrCat("\"", key, "\" is given more than once; give it one value");
-  }};
+            const std::string shown = ToValidUtf8(text);
+            if (!IsValidUtf8(text)) return absl::StrCat("\"", shown, "\" is not valid UTF-8");
+            const size_t equals = text.find('=');
+            if (equals == std::string::npos || equals == 0) {
+              return absl::StrCat("\"", shown, "\" is not written key=value");
+            }
+            const std::string key = text.substr(0, equals);
+            if (seen->insert(key).second) return "";
+            return absl::StrCat("\"", key, "\" is given more than once; give it one value");
+          },
+          "KEY=VALUE"};
 }
 
 ValueCheck NameAndValue() {
   return {[](const std::string& text) -> std::string {
-    if (text.find('=') != std::string::npos) return "";
-    return absl::StrCat("\"", ToValidUtf8(text), "\" is not written name=value");
-  }};
+            if (text.find('=') != std::string::npos) return "";
+            return absl::StrCat("\"", ToValidUtf8(text), "\" is not written name=value");
+          },
+          "NAME=VALUE"};
 }
 
 std::function<std::string(std::string& text)> TimeToMilliseconds() {
@@ -105,6 +107,12 @@ std::function<std::string(std::string& text)> TimeToMilliseconds() {
     text = absl::StrCat(*time);
     return "";
   };
+}
+
+std::string ToKafkaPosition(std::string& text) {
+  if (text == "beginning") text = "earliest";
+  if (text == "end") text = "latest";
+  return "";
 }
 
 std::function<std::string(std::string& text)> DurationToSeconds() {

@@ -37,6 +37,10 @@ ValueCheck NameAndValue();
 // command line is parsed.
 std::function<std::string(std::string& text)> TimeToMilliseconds();
 
+// For Option::Transform(): replaces the old words "beginning" and "end" by Kafka's "earliest" and
+// "latest".
+std::string ToKafkaPosition(std::string& text);
+
 // Return functions for Option::Transform() that convert a number with a unit, such as 2m or 1GiB,
 // to the unit of the option. A plain number stays unchanged.
 std::function<std::string(std::string& text)> DurationToSeconds();

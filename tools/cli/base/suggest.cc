@@ -36,16 +36,10 @@ std::vector<std::string> OptionNames(const CLI::App* app) {
   std::vector<std::string> names;
   for (; app != nullptr; app = app->get_parent()) {
     for (const CLI::Option* option : app->get_options()) {
-      for (const std::string& name : option->get_lnames())
-        names.push_back(absl::StrCat("--", name));
+      if (!option->get_lnames().empty()) names.push_back(option->get_name());
     }
   }
   return names;
-}
-
-std::string FullName(const CLI::App* app) {
-  if (app->get_parent() == nullptr) return "conclave";
-  return absl::StrCat(FullName(app->get_parent()), " ", app->get_name());
 }
 
 // Returns the name with the smallest edit distance below `limit`; empty if there is none.
@@ -73,6 +67,11 @@ std::string DidYouMean(const std::string& nearest) {
 }
 
 }  // namespace
+
+std::string FullName(const CLI::App* app) {
+  if (app->get_parent() == nullptr) return "conclave";
+  return absl::StrCat(FullName(app->get_parent()), " ", app->get_name());
+}
 
 std::string Nearest(const std::string& word, const std::vector<std::string>& known) {
   // With a greater distance it is another word and not a typing error.
@@ -113,7 +112,7 @@ std::string ExplainUnknown(const CLI::App& app, const std::vector<std::string>& 
     const std::vector<const CLI::App*> known = Subcommands(*at);
     if (known.empty()) continue;
     const auto found = std::find_if(known.begin(), known.end(),
-                                    [&](const CLI::App* sub) { return sub->get_name() == word; });
+                                    [&](const CLI::App* sub) { return sub->check_name(word); });
     if (found == known.end()) {
       return absl::StrCat("there is no '", FullName(at), " ", word, "'",
                           DidYouMean(NearestCommand(word, Names(known))),

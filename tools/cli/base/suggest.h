@@ -10,6 +10,9 @@ class App;
 
 namespace conclave::tools {
 
+// Returns a text such as "conclave topic list".
+std::string FullName(const CLI::App* app);
+
 // Returns the word in `known` that is most similar to `word`; empty if none is similar.
 std::string Nearest(const std::string& word, const std::vector<std::string>& known);
 

@@ -249,8 +249,11 @@ void AddBucketCommands(Command& app, const Globals& globals, Run& run) {
       ->OneValuePerUse()
       ->Check(Utf8Text());
   restore->AddFlag("--newest-offsets", options->uses_newest_offsets, kNewestOffsetsHelp);
-  restore->AddFlag("--rewind-groups", options->may_rewind_groups,
-                   "If no cut is consistent, let all groups start at their first records");
+  restore
+      ->AddFlag("--rewind-groups", options->may_rewind_groups,
+                "If no cut is consistent, let all groups start at their first records")
+      ->Excludes(restore->OptionNamed("--newest-offsets"));
+  restore->OptionNamed("--exclude-from-cut")->Excludes(restore->OptionNamed("--newest-offsets"));
   restore->AddFlag("--allow-deletion", options->allow_deletion,
                    "Purge the topics that this cluster has already");
   restore->AddFlag("--yes", options->yes, "Do not ask for confirmation");

@@ -53,7 +53,7 @@ absl::StatusOr<Authority> NewAuthority(const CertArguments& arguments) {
   if (id && !id->IsNone()) return Authority::Create(arguments.directory, *id, arguments.lifetime());
   return MakeError(
       v1::INVALID_REQUEST, "\"", arguments.cluster_id,
-      "\" is not a cluster id; 'conclave storage info' shows the id of a node's cluster");
+      "\" is not a cluster id; 'conclave node describe' shows the id of a node's cluster");
 }
 
 absl::StatusOr<std::string> CreateAuthority(const CertArguments& arguments) {
@@ -65,7 +65,7 @@ absl::StatusOr<std::string> CreateAuthority(const CertArguments& arguments) {
     return next +
            "Next, let all nodes and clients trust both authorities with 'conclave cert trust'.";
   if (arguments.is_new_cluster) {
-    absl::StrAppend(&next, "Format each node with 'conclave storage format --cluster-id ",
+    absl::StrAppend(&next, "Format each node with 'conclave node format-directory --cluster-id ",
                     authority.cluster_id().ToString(), "'.\n");
   }
   return next +
@@ -93,7 +93,7 @@ absl::StatusOr<std::string> CreateClient(const CertArguments& arguments) {
   RETURN_IF_ERROR(WritePemFiles({{file, kCertificateCredentials, true}}, ExistingFile::kRefuse));
   return absl::StrCat(
       "To use it, set CONCLAVE_CLIENT_CONFIG to the path of ", file, ".",
-      arguments.is_admin ? "" : "\nThe user may do nothing until 'conclave acl add' allows it.");
+      arguments.is_admin ? "" : "\nThe user may do nothing until 'conclave acl create' allows it.");
 }
 
 absl::StatusOr<std::string> CreateServer(const CertArguments& arguments) {
@@ -140,7 +140,7 @@ class CertCommands {
     command_->AddFlag("--new-cluster", arguments_->is_new_cluster,
                       "Generate the id of a cluster whose nodes are not formatted yet");
     command_->AddOption("--cluster-id", arguments_->cluster_id,
-                        "Id of an existing cluster, as 'conclave storage info' shows it");
+                        "Id of an existing cluster, as 'conclave node describe' shows it");
     command_
         ->AddOption("--replaces", arguments_->previous,
                     "Directory or ca.crt of the cluster's present authority, whose certificates "
@@ -226,7 +226,7 @@ class CertCommands {
   }
 
   void AddShow() {
-    Begin("show", "Show whom certificates identify and when they expire, and check their keys",
+    Begin("describe", "Show whom certificates identify and when they expire, and check their keys",
           [](const CertArguments&) -> absl::StatusOr<std::string> { return ""; });
     command_
         ->AddOption("path", arguments_->directories, "Directories with certificates, or PEM files")

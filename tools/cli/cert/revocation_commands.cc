@@ -118,7 +118,7 @@ void AddRevocationCommands(Command& group, const Globals& globals, Run& run) {
       });
     };
   });
-  group.AddCommand("revoked", "List the revoked certificates")->OnParsed([&globals, &run] {
+  group.AddCommand("list-revoked", "List the revoked certificates")->OnParsed([&globals, &run] {
     run = [&globals] {
       return WithSession(globals,
                          [&](AdminSession& session) { return ListRevoked(globals, session); });

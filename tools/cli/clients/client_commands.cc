@@ -33,6 +33,7 @@ constexpr char kClientsFooter[] =
     "how often the client was over a quota. To limit a client, use 'conclave quota set'.";
 
 struct ClientArguments {
+  bool watches = false;
   std::string user;
   std::string client_id;
   std::string topic;
@@ -105,7 +106,7 @@ int RunTop(const Globals& globals, AdminSession& session, const ClientArguments&
   }
 }
 
-void AddClientOptions(Command& command, ClientArguments& arguments, const std::string& limit) {
+void AddClientOptions(Command& command, ClientArguments& arguments) {
   for (Option* filter :
        {command.AddOption("--user", arguments.user, "Show only the clients of this user"),
         command.AddOption("--client-id", arguments.client_id, "Show only clients with this id"),
@@ -117,7 +118,8 @@ void AddClientOptions(Command& command, ClientArguments& arguments, const std::s
       ->Check(OneOf(ClientReport::SortNames()))
       ->ShowDefault();
   command
-      .AddOption("--limit", arguments.limit, "Number of clients to show (default: " + limit + ")")
+      .AddOption("--limit", arguments.limit,
+                 "Number of clients to show (default: all, or one screen with --watch)")
       ->Check(WholeNumber(1));
   command.Footer(kClientsFooter);
 }
@@ -138,19 +140,26 @@ void AddClientCommands(Command& app, const Globals& globals, Run& run) {
   Command* list =
       app.AddGroup("client", "Find the clients that cause load")
           ->AddCommand("list", "List the clients of the last 10 minutes, and what they waste");
-  AddClientOptions(*list, *arguments, "all");
-  list->OnParsed(run_with(&ListClients));
-
-  Command* top = app.AddCommand(
-      "top", "Watch the clients with the highest load. JSON output has one line for each update");
-  AddClientOptions(*top, *arguments, "as many as fit on the screen");
-  top->AddOption("--interval", arguments->interval_seconds, "Seconds between two updates")
-      ->Transform(DurationToSeconds())
-      ->Check(Range(1, 3600))
-      ->ShowDefault();
-  top->AddOption("--count", arguments->count,
-                 "Exit after this many updates (default: run until Ctrl-C)")
-      ->Check(WholeNumber(1));
+  Option* watch =
+      list->AddFlag("--watch", arguments->watches,
+                    "Show the list again and again. JSON output has one line for each update");
+  Command* top =
+      app.AddCommand("top", "This is the old spelling of 'conclave client list --watch'");
+  top->Hide();
+  for (Command* command : {list, top}) {
+    AddClientOptions(*command, *arguments);
+    command->AddOption("--interval", arguments->interval_seconds, "Seconds between two updates")
+        ->Transform(DurationToSeconds())
+        ->Check(Range(1, 3600))
+        ->ShowDefault();
+    command
+        ->AddOption("--count", arguments->count,
+                    "Exit after this many updates (default: run until Ctrl-C)")
+        ->Check(WholeNumber(1));
+  }
+  for (const char* name : {"--interval", "--count"}) list->OptionNamed(name)->Needs(watch);
+  list->OnParsed(
+      [run_with, arguments] { run_with(arguments->watches ? &RunTop : &ListClients)(); });
   top->OnParsed(run_with(&RunTop));
 }
 

@@ -10,7 +10,7 @@
 
 namespace conclave::tools {
 
-// Formats the clients of a cluster for 'conclave client list' and 'conclave top'.
+// Formats the clients of a cluster for 'conclave client list' and 'conclave client list --watch'.
 class ClientReport {
  public:
   // Returns the words that --sort accepts.

@@ -9,6 +9,7 @@ namespace conclave::tools {
 Command* AddLocalCommand(Command& cluster, const char* name, const char* help, std::string& dir) {
   dir = ".conclave";
   Command* command = cluster.AddCommand(name, help);
+  command->Heading("Commands for a local cluster, which runs on this machine for trials and tests");
   command->AddOption("--dir", dir, "Directory of the cluster")
       ->Check(NotEmpty())
       ->Suggest(Suggestion::kFiles)

@@ -99,8 +99,7 @@ void AddDemoteCommand(Command& broker, const Globals& globals, Run& run) {
   demote->Footer(
       "The broker hands over its leaderships, leaves each ISR that can spare it, and keeps "
       "copying.\n"
-      "This lasts through restarts. See 'A broker is slow' in docs/operations.md.\n\n"
-      "Example:\n  conclave broker demote 3");
+      "This lasts through restarts. See 'A broker is slow' in docs/operations.md.\n");
   demote->OnParsed([&globals, &run, arguments] {
     run = [&globals, arguments] {
       return WithSession(

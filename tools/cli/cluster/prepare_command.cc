@@ -98,7 +98,6 @@ void AddPrepareCommand(Command& cluster, const Globals& globals, Run& run) {
       "--extra-host", arguments->extra_hosts,
       "A further name at which clients reach the brokers, for their certificates (repeatable)");
   command->Footer(
-      "Example:\n  conclave cluster prepare prod --controllers m1,m2,m3 --brokers m1,m2,m3\n"
       "Controllers use the ports 7300 (gRPC) and 7380 (HTTP). Brokers use 7400, 7480 and 9092\n"
       "(Kafka). With HOST:PORT, a node uses PORT, PORT+80 and PORT+1000 instead.");
   command->OnParsed([&globals, &run, arguments] {

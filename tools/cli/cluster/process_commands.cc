@@ -1,6 +1,7 @@
 #include <signal.h>
 
 #include <algorithm>
+#include <iostream>
 #include <map>
 #include <memory>
 #include <string>
@@ -11,6 +12,7 @@
 #include "common/base/error/error.h"
 #include "common/base/fs/posix_file_system.h"
 #include "tools/cli/base/command_line.h"
+#include "tools/cli/base/confirmation.h"
 #include "tools/cli/base/option_checks.h"
 #include "tools/cli/cluster/cluster_description.h"
 #include "tools/cli/cluster/commands.h"
@@ -28,6 +30,7 @@ struct ProcessArguments {
   std::string dir;
   std::vector<std::string> names;
   bool all = false;
+  bool yes = false;
   std::string signal = "KILL";
 };
 
@@ -145,18 +148,15 @@ int Restart(const Globals& globals, const ProcessArguments& arguments) {
   LocalCluster& cluster = opened->cluster;
   const auto nodes = Chosen(cluster, arguments);
   if (!nodes.ok()) return Report(nodes.status());
+  if (!arguments.all) {
+    cluster.MarkStopping(fs, *nodes);
+    if (const absl::Status asked = AskToStop(*nodes); !asked.ok()) return Report(asked);
+  }
   const absl::Status waited = WaitForEarlierStop(globals, *nodes);
   if (!waited.ok()) return Report(waited);
-  std::vector<LocalNode*> stopped;
-  for (LocalNode* node : *nodes) {
-    if (StateOf(node->process) == ProcessState::kGone) {
-      stopped.push_back(node);
-    } else if (!arguments.all) {
-      return Report(MakeError(v1::INVALID_REQUEST, node->name, " is running (pid ",
-                              node->process.pid, "); 'conclave cluster kill ", node->name,
-                              " --signal TERM' stops it"));
-    }
-  }
+  std::vector<LocalNode*> stopped = *nodes;
+  std::erase_if(
+      stopped, [](const LocalNode* node) { return StateOf(node->process) != ProcessState::kGone; });
   const auto login = LoginForNodes(globals, cluster);
   if (!login.ok()) return Report(login.status());
   absl::Status status = cluster.CheckBeforeStart(fs, stopped);
@@ -179,6 +179,27 @@ int Restart(const Globals& globals, const ProcessArguments& arguments) {
   return has_failed ? kRefused : kDone;
 }
 
+int DeleteCluster(const Globals& globals, const ProcessArguments& arguments) {
+  PosixFileSystem fs;
+  auto opened = OpenCluster(fs, globals, arguments.dir);
+  if (!opened.ok()) return Report(opened.status());
+  LocalCluster& cluster = opened->cluster;
+  if (!arguments.yes) {
+    std::cerr << "This deletes the local cluster in " << cluster.dir() << " with all its records."
+              << std::endl;
+    if (!AskForConfirmation()) return kRefused;
+  }
+  if (const absl::Status deleted = cluster.Delete(Duration::Seconds(globals.timeout_seconds));
+      !deleted.ok())
+    return Report(deleted);
+  if (globals.json()) {
+    PrintJson({{"deleted", cluster.dir()}});
+  } else {
+    std::cout << "Deleted the local cluster in " << cluster.dir() << "." << std::endl;
+  }
+  return kDone;
+}
+
 }  // namespace
 
 void AddProcessCommands(Command& cluster, const Globals& globals, Run& run) {
@@ -194,18 +215,22 @@ void AddProcessCommands(Command& cluster, const Globals& globals, Run& run) {
   add("status", "Show the nodes, whether they are running, and the address of the web console",
       Status);
   add("stop", "Stop all nodes and the web console, and keep the data", Stop);
+  add("delete",
+      "End all nodes, and delete their files with all records. A bucket keeps its objects",
+      DeleteCluster)
+      ->AddFlag("--yes", arguments->yes, "Do not ask for confirmation");
   for (auto& [verb, help, command] :
        {std::tuple{"kill", "Send a signal to the named nodes, or to all nodes with --all", &Kill},
         std::tuple{"restart",
-                   "Start nodes that have ended: the named ones, or all with --all. Wait until "
-                   "they are ready. Does not stop running nodes",
+                   "Stop the named nodes if they run, start them, and wait until they are ready",
                    &Restart}}) {
     Command* sub = add(verb, help, command);
     sub->AddOption("name", arguments->names, "Names of the nodes, such as broker-1");
-    sub->AddFlag("--all", arguments->all,
-                 command == &Kill
-                     ? "Select all nodes. KILL and TERM also end the web console"
-                     : "Select all nodes, and the web console if the cluster has had one");
+    sub->AddFlag(
+        "--all", arguments->all,
+        command == &Kill
+            ? "Select all nodes. KILL and TERM also end the web console"
+            : "Start all nodes that do not run, and the web console if the cluster has had one");
     if (command == &Kill) {
       sub->AddOption("--signal", arguments->signal, "Signal to send")
           ->Check(OneOf({"KILL", "TERM", "STOP", "CONT"}))

@@ -50,10 +50,7 @@ void ReportUnusualPorts(const LocalCluster& cluster) {
   if (others.empty()) return;
   std::cerr << "conclave: usual ports are in use or belong to another local cluster, so free ones "
                "were chosen: "
-            << others
-            << ". The ports for Kafka clients may differ, too; see below. A stopped cluster keeps "
-               "its ports until you delete its directory"
-            << std::endl;
+            << others << ". The ports for Kafka clients may differ, too; see below" << std::endl;
 }
 
 // Stops all nodes that a failed start command has started.
@@ -136,6 +133,13 @@ int UseBucket(const Globals& globals, const StartOptions& options, const LocalCl
   return RestoreFromBucket(globals, access, {options.bucket, options.rehearse}, std::cout);
 }
 
+absl::Status MoveConsole(FileSystem& fs, LocalCluster& cluster, int port) {
+  const auto address = cluster.console().stored().listener;
+  if (port == 0 || (address && address->port == port)) return absl::OkStatus();
+  RETURN_IF_ERROR(cluster.ChooseConsoleAddress(fs, port));
+  return cluster.console().Stop();
+}
+
 int Start(const Globals& globals, const StartOptions& options) {
   if (!options.bucket.empty()) {
     if (const auto url = bucket::BucketUrl::Parse(options.bucket); !url.ok())
@@ -157,12 +161,12 @@ int Start(const Globals& globals, const StartOptions& options) {
   }
   if (made) {
     Random random(EntropySeed());
-    cluster =
-        LocalCluster::Create(fs, options.dir, options.host, options.controllers, options.brokers,
-                             random, ProtectionOf(options), options.data_dirs, options.racks);
+    cluster = LocalCluster::Create(fs, options.dir, options.host, options.controllers,
+                                   options.brokers, random, ProtectionOf(options),
+                                   options.data_dirs, options.racks, options.ports);
   }
   if (!cluster.ok()) return Report(cluster.status());
-  if (made) ReportUnusualPorts(*cluster);
+  if (made && options.ports.grpc == 0) ReportUnusualPorts(*cluster);
   if (const absl::Status fits = CheckOptionsMatch(*cluster, options); !fits.ok())
     return Report(fits);
   if (!options.bucket.empty()) {
@@ -173,6 +177,8 @@ int Start(const Globals& globals, const StartOptions& options) {
   if (const int code = options.bucket.empty() ? kDone : UseBucket(globals, options, *cluster);
       code != kDone)
     return code;
+  if (const absl::Status moved = MoveConsole(fs, *cluster, options.console_port); !moved.ok())
+    return Report(moved);
   if (!options.no_console) StartConsoleOrWarn(fs, globals, *cluster);
   ShowCluster(globals, *cluster);
   return kDone;
@@ -187,7 +193,23 @@ void AddBucketOptions(Command& start, StartOptions& options) {
   start.AddFlag("--restore", options.restore,
                 "Fill a new cluster from --bucket, and take the bucket from its owner");
   start.AddFlag("--rehearse", options.rehearse, "With --restore: only read the bucket");
-  start.AddFlag("--yes", options.yes, "With --restore: do not ask for confirmation");
+  start.AddFlag("--yes", options.yes, "With --restore: do not ask for confirmation")
+      ->Needs(start.OptionNamed("--restore"));
+}
+
+void AddPortOptions(Command& start, StartOptions& options) {
+  const auto add = [&](const char* name, int& port, const char* help) {
+    return start.AddOption(name, port, help)->ValueName("PORT")->Check(Range(1024, 65'000));
+  };
+  add("--port", options.ports.grpc,
+      "gRPC port of the first broker of a new cluster. The others get the next ports (default: "
+      "7401 if it is free)");
+  add("--kafka-port", options.ports.kafka,
+      "The same for Kafka clients (default: 9092 if it is free)");
+  const Option* console = add("--console-port", options.console_port,
+                              "Port of the web console (default: 7500 if it is free)");
+  start.AddFlag("--no-console", options.no_console, "Do not start the web console")
+      ->Excludes(console);
 }
 
 void AddProtectionOptions(Command& start, StartOptions& options) {
@@ -235,9 +257,10 @@ void AddStartCommand(Command& cluster, const Globals& globals, Run& run) {
                                  "ports may differ from those of the default address")
                      ->Check(HostAddress())
                      ->ShowDefault();
+  AddPortOptions(*start, *options);
   AddProtectionOptions(*start, *options);
   AddBucketOptions(*start, *options);
-  start->AddFlag("--no-console", options->no_console, "Do not start the web console");
+
   start->OnParsed([&globals, &run, options, controllers, brokers, data_dirs, host] {
     if (!options->host.starts_with("127.") && !options->secure && !options->insecure) {
       throw WrongUsage("other machines can reach --host " + options->host +

@@ -64,19 +64,35 @@ absl::Status CheckHost(const LocalCluster& cluster, const StartOptions& options)
   return absl::OkStatus();
 }
 
+// Checks that --port and --kafka-port match an existing cluster.
+absl::Status CheckPorts(const LocalCluster& cluster, const StartOptions& options) {
+  const auto broker = std::ranges::find(cluster.nodes(), NodeRole::kBroker, &LocalNode::role);
+  const auto matches = [&](int first, std::optional<Endpoint> LocalNode::*address) {
+    return first == 0 || (broker != cluster.nodes().end() && (*broker).*address &&
+                          ((*broker).*address)->port == first + broker->id - 1);
+  };
+  if (matches(options.ports.grpc, &LocalNode::listener) &&
+      matches(options.ports.kafka, &LocalNode::kafka))
+    return absl::OkStatus();
+  return MakeError(v1::INVALID_REQUEST, "the cluster in ", options.dir,
+                   " has other ports, which a start cannot change; use another --dir");
+}
+
 // Checks that --secure and --insecure match an existing cluster.
 absl::Status CheckProtection(const LocalCluster& cluster, const StartOptions& options) {
   const bool secure = cluster.security().Exists();
   if (secure ? !options.insecure : !options.secure) return absl::OkStatus();
   return MakeError(v1::INVALID_REQUEST, "the cluster in ", options.dir, " was created ",
                    secure ? "with" : "without",
-                   " --secure, which this command cannot change; use another --dir");
+                   " --secure, which this command cannot change; use another --dir, or remove it "
+                   "with 'conclave cluster delete'");
 }
 
 }  // namespace
 
 absl::Status CheckOptionsMatch(const LocalCluster& cluster, const StartOptions& options) {
-  for (const auto check : {CheckNumbers, CheckDataDirs, CheckRacks, CheckHost, CheckProtection}) {
+  for (const auto check :
+       {CheckNumbers, CheckDataDirs, CheckRacks, CheckHost, CheckPorts, CheckProtection}) {
     RETURN_IF_ERROR(check(cluster, options));
   }
   return absl::OkStatus();

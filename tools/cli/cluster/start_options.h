@@ -17,6 +17,8 @@ struct StartOptions {
   // 0: the brokers have no racks.
   int racks = 0;
   std::string host = LocalCluster::kDefaultHost;
+  FirstPorts ports = {};
+  int console_port = 0;
   bool secure = false;
   bool insecure = false;
   bool no_console = false;

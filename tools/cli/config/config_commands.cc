@@ -35,6 +35,7 @@ struct ConfigArguments {
   std::vector<std::string> keys;
   std::vector<std::string> values;
   bool only_changed = false;
+  bool with_defaults = false;
   bool allow_deletion = false;
   bool validate_only = false;
 };
@@ -69,8 +70,11 @@ void Print(const Globals& globals, const SettingReport& report) {
 int List(AdminSession& session, const Globals& globals, const ConfigArguments& arguments) {
   auto report = Describe(session, arguments);
   if (!report.ok()) return Report(report.status());
-  if (arguments.only_changed) report->KeepChanged();
+  const bool is_short = !globals.json() && !arguments.with_defaults;
+  if (is_short || arguments.only_changed) report->KeepChanged();
   Print(globals, *report);
+  if (is_short)
+    std::cerr << "The other settings have their defaults; --all shows them." << std::endl;
   return kDone;
 }
 
@@ -232,9 +236,13 @@ void AddConfigCommands(Command& app, const Globals& globals, Run& run) {
     });
     return command;
   };
-  add("list", "List all settings, with the origin of each value", List)
-      ->AddFlag("--changed", arguments->only_changed, "List only the values that somebody has set");
-  add("get", "Show some settings, and explain them", Get)
+  Command* list =
+      add("list", "List the settings that somebody has set, with the origin of each value", List);
+  Option* all = list->AddFlag("--all", arguments->with_defaults,
+                              "Also list the settings that have their defaults");
+  list->AddFlag("--changed", arguments->only_changed, "Leave the defaults out of JSON output, too")
+      ->Excludes(all);
+  add("describe", "Show some settings, and explain them", Get)
       ->AddOption("key", arguments->keys, "Names of the settings")
       ->Required()
       ->Check(Utf8Text());
@@ -248,17 +256,14 @@ void AddConfigCommands(Command& app, const Globals& globals, Run& run) {
   set->Footer(
       "A value for one broker has priority over the value for the cluster, and that has priority\n"
       "over the file of a node. A default for topics also changes the existing topics that have\n"
-      "no value of their own, except the internal ones.\n"
-      "Examples:\n"
-      "  conclave config set log.retention.ms=30d message.max.bytes=8MiB\n"
-      "  conclave config set --broker 2 log.level=debug");
+      "no value of their own, except the internal ones.");
   Command* unset = add(
       "unset", "Remove settings, so that the file of a node or the default applies again", Alter);
   unset->AddOption("key", arguments->keys, "Names of the settings")->Required()->Check(Utf8Text());
   for (Command* command : {set, unset}) {
     command->AddFlag("--allow-deletion", arguments->allow_deletion,
                      "Allow a change that can delete records, such as a shorter retention");
-    command->AddFlag("--validate-only", arguments->validate_only,
+    command->AddFlag("--dry-run,--validate-only", arguments->validate_only,
                      "Check the request without changing anything");
   }
 }

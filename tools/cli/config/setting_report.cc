@@ -12,14 +12,6 @@
 namespace conclave::tools {
 namespace {
 
-std::string WithUnit(const v1::SettingDescription& setting, const std::string& value) {
-  int64_t number = 0;
-  if (!absl::SimpleAtoi(value, &number) || number <= 0 || number == INT64_MAX) return value;
-  if (setting.unit() == "ms") return DurationWithUnit(number);
-  if (setting.unit() == "minutes" && number < INT32_MAX) return DurationWithUnit(number * 60'000);
-  return setting.unit() == "bytes" ? SizeWithUnit(number) : value;
-}
-
 const char* ScopeName(v1::SettingScope scope) {
   switch (scope) {
     case v1::SETTING_SCOPE_UNSPECIFIED:
@@ -123,7 +115,8 @@ std::vector<std::vector<std::string>> SettingReport::Rows() const {
       const bool is_common = setting.values_size() == 1 && silent_nodes_.empty() &&
                              value.origin() != v1::CONFIG_ORIGIN_BROKER_DYNAMIC &&
                              !filtered_.contains(setting.key());
-      rows.push_back({setting.key(), value.has_value() ? WithUnit(setting, value.value()) : "-",
+      rows.push_back({setting.key(),
+                      value.has_value() ? SettingText(setting.unit(), value.value()) : "-",
                       OriginName(value.origin()), TargetOf(setting, value, is_common),
                       setting.needs_restart() ? "yes" : "no"});
     }
@@ -136,7 +129,8 @@ std::string SettingReport::Explanations() const {
   for (const v1::SettingDescription& setting : settings_) {
     absl::StrAppend(&text, "\n", setting.key(), ": ", setting.documentation(),
                     "\n  Allowed: ", setting.allowed_values(), "\n  Default: ",
-                    setting.has_default_value()      ? WithUnit(setting, setting.default_value())
+                    setting.has_default_value()
+                        ? SettingText(setting.unit(), setting.default_value())
                     : setting.default_rule().empty() ? "none"
                                                      : setting.default_rule(),
                     "\n");

@@ -151,8 +151,7 @@ void AddConsoleCommand(Command& root, const Globals& globals, Run& run) {
       "own permissions. The console uses only the addresses and ca.file of the credentials file, "
       "never its login.\nAn address beyond loopback needs --tls-dir and a cluster with "
       "logins.\nThe console runs until SIGINT or SIGTERM. 'conclave cluster start' starts one for "
-      "a local cluster.\nExamples:\n  conclave console --bootstrap b1:7400,b2:7400\n  conclave "
-      "console --client-config console.toml --listen 0.0.0.0:7500 --tls-dir console-tls");
+      "a local cluster.");
   command->OnParsed([&globals, &run, arguments] {
     arguments->options.listen = *ParseEndpoint(arguments->listen);
     run = [&globals, arguments] { return ServeConsole(globals, *arguments); };

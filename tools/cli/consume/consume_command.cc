@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/numbers.h"
 #include "common/base/clock/system_clock.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
@@ -21,6 +22,7 @@ namespace {
 
 // The values of the options that need more work before they are arguments of the command.
 struct Given {
+  std::string offset;
   ConsumeArguments arguments;
   JobArguments jobs;
   std::string pattern;
@@ -148,8 +150,13 @@ std::vector<Option*> AddRangeOptions(Command& consume, Given& given) {
   Option* beginning =
       consume.AddFlag("--from-beginning", arguments.from_beginning, "Start at the earliest record");
   Option* offset =
-      consume.AddOption("--offset", arguments.offset, "Start at this offset in each partition")
-          ->Check(WholeNumber(0));
+      consume
+          .AddOption("--offset", given.offset,
+                     "Start at this offset in each partition, or at earliest or latest")
+          ->Transform(&ToKafkaPosition)
+          ->Check({[](const std::string& text) {
+            return text == "earliest" || text == "latest" ? "" : WholeNumber(0).check(text);
+          }});
   Option* since = consume
                       .AddOption("--since,--timestamp", arguments.since_ms,
                                  "Start at the first record with this timestamp or a later one. "
@@ -177,10 +184,12 @@ std::vector<Option*> AddRangeOptions(Command& consume, Given& given) {
                       "read; with --group, when the group has read them");
   consume
       .AddFlag("--follow", given.follow,
-               "With --tail: continue with new records. Without --tail this is the default")
+               "Continue with new records after --tail. Without --tail this is the default")
       ->Excludes(at_end)
       ->Excludes(until);
-  consume.AddOption("--count", arguments.count, "Exit after printing this number of records")
+  consume
+      .AddOption("--count,--max-messages", arguments.count,
+                 "Exit after printing this number of records")
       ->Check(WholeNumber(0));
   consume.AddFlag("--uncommitted", arguments.uncommitted,
                   "Also print the records of open and aborted transactions. Without this option, "
@@ -260,7 +269,7 @@ void AddGroupOptions(Command& consume, ConsumeArguments& arguments,
 
 void AddShareOptions(Command& consume, JobArguments& jobs, const std::vector<Option*>& excluded) {
   Option* group = consume
-                      .AddOption("--share-group", jobs.group,
+                      .AddOption("--share-group,--queue", jobs.group,
                                  "Read the topics as a queue, as a worker of this share group. "
                                  "Each record goes to one "
                                  "worker, and is accepted after it is written. A new group starts "
@@ -359,15 +368,26 @@ void AddConsumeCommand(Command& app, const Globals& globals, Run& run) {
       app.AddCommand("consume", "Print the records of topics, by default only new ones");
   consume->Footer(kFooter);
   AddTopicOptions(*consume, *given);
+  consume->OptionsHeading("Options for where to start and stop");
   const std::vector<Option*> range = AddRangeOptions(*consume, *given);
+  consume->OptionsHeading("Options that filter records");
   AddFilterOptions(*consume, *given);
+  consume->OptionsHeading("Options for a consumer group");
   AddGroupOptions(*consume, given->arguments, range);
+  consume->OptionsHeading("Options for a queue");
   AddShareOptions(*consume, given->jobs, range);
+  consume->OptionsHeading("Options for the output");
   Option* format = AddFormatOptions(*consume, *given);
   AddRegistryOptions(*consume, given->registry);
-  consume->OnParsed([&globals, &run, given, format] {
+  consume->OnParsed([&globals, &run, given, format, consume] {
     if (format->count() == 0 && !given->jobs.program.empty()) given->format = "value";
     if (format->count() == 0 && globals.json()) given->format = "json";
+    if (globals.json() &&
+        (given->format != "json" || consume->OptionNamed("--template")->count() > 0))
+      throw WrongUsage("--output json contradicts --format and --template; use only one of them");
+    if (given->offset == "earliest") given->arguments.from_beginning = true;
+    if (int64_t offset = 0; absl::SimpleAtoi(given->offset, &offset))
+      given->arguments.offset = offset;
     Complete(*given);
     run = [&globals, given] {
       ConsumeArguments& arguments = given->arguments;

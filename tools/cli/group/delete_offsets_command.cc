@@ -33,7 +33,7 @@ using Offsets = std::vector<v1::CommittedOffset>;
 absl::Status NoOffset(const DeleteOffsetsArguments& arguments, const std::string& what) {
   return MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION, "group ", arguments.group,
                    " has no committed offset for ", what,
-                   "; nothing was deleted. 'conclave offsets get' shows its offsets");
+                   "; nothing was deleted. 'conclave offsets describe' shows its offsets");
 }
 
 // Returns the offsets that the command line names. Fails if a topic or partition has none, because

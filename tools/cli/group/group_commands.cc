@@ -442,11 +442,13 @@ void AddGroupCommands(Command& app, const Globals& globals, Run& run) {
   remove->OnParsed([&globals, &run, deleted] {
     run = [&globals, deleted] { return DeleteGroups(globals, *deleted); };
   });
+  // This is the old spelling of 'queue redrive'.
   AddRedriveCommand(*group, globals, run);
+  group->CommandNamed("redrive").Hide();
 
   auto name = std::make_shared<std::string>();
   Command* offsets = app.AddGroup("offsets", "Show, set or delete the offsets of groups");
-  Command* get = offsets->AddCommand("get", "Show the offsets and the lag of a group");
+  Command* get = offsets->AddCommand("describe", "Show the offsets and the lag of a group");
   get->AddOption("group", *name, "Name of the group")
       ->Required()
       ->Check(Utf8Text())

@@ -21,8 +21,8 @@
 namespace conclave::tools {
 namespace {
 
-constexpr char kBeginning[] = "beginning";
-constexpr char kEnd[] = "end";
+constexpr char kEarliest[] = "earliest";
+constexpr char kLatest[] = "latest";
 // The clocks of two machines may differ by this much.
 constexpr int64_t kClockToleranceMs = 60'000;
 
@@ -42,18 +42,18 @@ struct SetOffsetsArguments {
 ValueCheck Position() {
   return {[](const std::string& text) -> std::string {
             int64_t offset = 0;
-            if (text == kBeginning || text == kEnd || ParseOffsetList(text)) return "";
+            if (text == kEarliest || text == kLatest || ParseOffsetList(text)) return "";
             if (absl::SimpleAtoi(text, &offset) && offset >= 0) return "";
             return absl::StrCat("\"", text, "\" is not an offset; use a whole number from 0, \"",
-                                kBeginning, "\", \"", kEnd,
+                                kEarliest, "\", \"", kLatest,
                                 "\", or partitions with their offsets, such as 0:120,1:87");
           },
-          "OFFSET|beginning|end|LIST"};
+          "OFFSET"};
 }
 
 v1::OffsetSpec SpecOf(const SetOffsetsArguments& arguments) {
   if (arguments.timestamp >= 0) return v1::OFFSET_SPEC_TIMESTAMP;
-  return arguments.to == kBeginning ? v1::OFFSET_SPEC_EARLIEST : v1::OFFSET_SPEC_LATEST;
+  return arguments.to == kEarliest ? v1::OFFSET_SPEC_EARLIEST : v1::OFFSET_SPEC_LATEST;
 }
 
 using LeaderAnswers = std::map<PartitionIndex, client::OffsetAnswer>;
@@ -228,9 +228,10 @@ void AddSetOffsets(Command& offsets, const Globals& globals, Run& run) {
       ->Suggest(Suggestion::kTopics);
   Option* to = command
                    ->AddOption("--to", arguments->to,
-                               "Offset at which the group continues in each partition, or the "
-                               "beginning or end of the log. A LIST such as 0:120,1:87 gives "
+                               "Offset at which the group continues in each partition, or "
+                               "earliest, or latest. A list such as 0:120,1:87 gives "
                                "partitions their own offsets")
+                   ->Transform(&ToKafkaPosition)
                    ->Check(Position());
   Option* timestamp = command
                           ->AddOption("--timestamp", arguments->timestamp,
@@ -260,7 +261,8 @@ void AddSetOffsets(Command& offsets, const Globals& globals, Run& run) {
     }
     if (arguments->timestamp > SystemClock().WallNow().unix_millis() + kClockToleranceMs) {
       throw WrongUsage(
-          "--timestamp is in the future; check the time zone. To skip all records, use --to end");
+          "--timestamp is in the future; check the time zone. To skip all records, use --to "
+          "latest");
     }
     arguments->list = ParseOffsetList(arguments->to).value_or(OffsetList());
     if (!arguments->list.empty() && !arguments->partitions.empty())

@@ -42,14 +42,15 @@ std::string MissingAccessText(const v1::CheckLinkResponse& check) {
   std::vector<std::string> acls, users;
   // Denials come first, so that the commands never allow more than the source does.
   for (const v1::Acl& acl : check.other_acls()) {
-    acls.insert(acl.deny() ? acls.begin() : acls.end(), "conclave acl add " + OptionsFor(acl));
+    acls.insert(acl.deny() ? acls.begin() : acls.end(), "conclave acl create " + OptionsFor(acl));
   }
   for (const v1::Acl& acl : check.wildcard_acls()) {
-    if (!acl.prefixed() && acl.name() != "*") acls.push_back("conclave acl add " + OptionsFor(acl));
+    if (!acl.prefixed() && acl.name() != "*")
+      acls.push_back("conclave acl create " + OptionsFor(acl));
   }
   for (const std::string& user : check.missing_users()) {
     users.push_back(
-        absl::StrCat("conclave user add ", user.starts_with('-') ? "-- " : "", ShellWord(user)));
+        absl::StrCat("conclave user create ", user.starts_with('-') ? "-- " : "", ShellWord(user)));
   }
   return ListText("\nA link does not copy these ACLs. Read them, and add those that you need:",
                   acls) +

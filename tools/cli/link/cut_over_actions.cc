@@ -77,7 +77,7 @@ absl::StatusOr<bool> ConfirmForce(const LinkContext& context, v1::PromoteLinkReq
       (link.sync().cut().held_back_by().empty()
            ? ""
            : "For newer offsets, first run 'conclave link alter --exclude-from-cut', and check "
-             "'conclave link status'.\n"));
+             "'conclave link describe'.\n"));
 }
 
 }  // namespace

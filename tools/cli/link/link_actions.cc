@@ -27,7 +27,7 @@ absl::StatusOr<std::vector<v1::LinkedTopicStatus>> LinkContext::GetTopics() cons
     const auto found = std::ranges::find(all, name, &v1::LinkedTopicStatus::name);
     if (found == all.end()) {
       return MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION, "the link ", options.name, " has no topic ",
-                       name, "; 'conclave link status' lists its topics");
+                       name, "; 'conclave link describe' lists its topics");
     }
     named.push_back(*found);
   }

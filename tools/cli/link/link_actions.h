@@ -63,6 +63,7 @@ absl::StatusOr<int> PauseLink(const LinkContext& context);
 absl::StatusOr<int> ResumeLink(const LinkContext& context);
 absl::StatusOr<int> RepairLink(const LinkContext& context);
 absl::StatusOr<int> DeleteLink(const LinkContext& context);
+absl::StatusOr<int> ListLinks(const LinkContext& context);
 absl::StatusOr<int> ShowLinks(const LinkContext& context);
 absl::StatusOr<int> VerifyLink(const LinkContext& context);
 absl::StatusOr<int> MoveLinkGroups(const LinkContext& context);

@@ -116,8 +116,9 @@ void AddSetupCommands(LinkCommandGroup& commands, LinkOptions& options) {
 }
 
 void AddWatchingCommands(LinkCommandGroup& commands, LinkOptions& options) {
+  commands.Add("list", ListLinks, "List the links with their sources and their lag");
   Command& status =
-      commands.Add("status", ShowLinks, "Show the progress, the lag and the problems of links");
+      commands.Add("describe", ShowLinks, "Show the progress, the lag and the problems of links");
   status.AddOption("name", options.name, "Name of the link (default: all links)")
       ->Check(NotEmpty())
       ->Check(Utf8Text());
@@ -156,6 +157,8 @@ void AddCutOverCommands(LinkCommandGroup& commands, LinkOptions& options) {
                     "long (default: 15)");
   promote.AddFlag("--force", options.forces,
                   "Do not ask the source, because it is lost. The copy may lack its last records");
+  for (const char* name : {"--ignore-group", "--quiet-seconds", "--accept-repeats"})
+    promote.OptionNamed("--force")->Excludes(promote.OptionNamed(name));
   AddYesOption(promote, options);
   promote.Footer(kWaiting);
 }
@@ -171,7 +174,10 @@ void AddMaintenanceCommands(LinkCommandGroup& commands, LinkOptions& options) {
       ->OneValuePerUse()
       ->Check(Utf8Text());
   alter.AddFlag("--newest-offsets", options.uses_newest_offsets, kNewestOffsetsHelp);
-  alter.AddFlag("--consistent-offsets", options.uses_whole_cut, "Undo the two previous options");
+  alter.AddFlag("--consistent-offsets", options.uses_whole_cut, "Undo the two previous options")
+      ->Excludes(alter.OptionNamed("--newest-offsets"))
+      ->Excludes(alter.OptionNamed("--exclude-from-cut"));
+  alter.OptionNamed("--allow-plaintext-secret")->Needs(alter.OptionNamed("--from"));
   alter.Footer(
       "--from also replaces the login, so repeat --command-config with it. A changed pattern does "
       "not affect topics that are linked already.");

@@ -54,8 +54,9 @@ TEST(LinkTextTest, QuotesTheNamesOfASourceInCommands) {
       missing_users: ['a; reboot', '--help']
       other_acls { resource_type: RESOURCE_TYPE_TRANSACTIONAL_ID name: '$x' principal: 'User:b'
                    host: '*' operation: ACL_OPERATION_WRITE })"));
-  EXPECT_THAT(text, HasSubstr("conclave user add 'a; reboot'\n  conclave user add -- --help\n"));
-  EXPECT_THAT(text, HasSubstr("acl add --user b --operation write --transactional-id '$x'"));
+  EXPECT_THAT(text,
+              HasSubstr("conclave user create 'a; reboot'\n  conclave user create -- --help\n"));
+  EXPECT_THAT(text, HasSubstr("acl create --user b --operation write --transactional-id '$x'"));
 }
 
 TEST(LinkTextTest, WritesNumbersWordsAndNullsInJson) {

@@ -79,7 +79,7 @@ std::string CreationText(const LinkOptions& options, const v1::CreateLinkRespons
       response.new_topics_size() + (options.takes_over ? response.existing_topics_size() : 0);
   const std::string text = absl::StrCat(
       "The link ", options.name, " copies ", CountText(topics, "topic"), " from ", options.from,
-      ". Follow it with 'conclave link status ", options.name, " --watch'.\n");
+      ". Follow it with 'conclave link describe ", options.name, " --watch'.\n");
   if (options.takes_over) return text;
   return text + ListText("\nThese topics exist here, so only a link with --take-over copies them:",
                          response.existing_topics());

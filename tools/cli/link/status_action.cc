@@ -5,6 +5,7 @@
 #include <optional>
 #include <thread>
 
+#include "absl/strings/str_join.h"
 #include "common/base/bytes/printable.h"
 #include "common/base/clock/system_clock.h"
 #include "common/base/error/error.h"
@@ -37,6 +38,21 @@ std::optional<absl::Status> EndOfWait(const v1::GetLinksResponse& response, Dura
 }
 
 }  // namespace
+
+absl::StatusOr<int> ListLinks(const LinkContext& context) {
+  ASSIGN_OR_RETURN(const auto response, context.session.Call(&client::LinkAdmin::Get, {}));
+  std::vector<std::vector<std::string>> rows;
+  for (const v1::LinkStatus& each : response.links()) {
+    rows.push_back({each.link().name(), absl::StrJoin(each.link().bootstrap(), ","),
+                    std::to_string(each.topics_size()), std::to_string(each.findings_size()),
+                    each.link().is_finished()            ? "promoted"
+                    : each.link().settings().is_paused() ? "paused"
+                                                         : CopySummary(each.progress())});
+  }
+  context.globals.json() ? PrintJson(LinkJson(response))
+                         : PrintTable({"LINK", "SOURCE", "TOPICS", "PROBLEMS", "STATE"}, rows);
+  return kDone;
+}
 
 absl::StatusOr<int> ShowLinks(const LinkContext& context) {
   const LinkOptions& options = context.options;

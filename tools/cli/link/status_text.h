@@ -9,7 +9,7 @@
 
 namespace conclave::tools {
 
-// Returns the output of 'link status'.
+// Returns the output of 'link describe'.
 std::string LinksText(const v1::GetLinksResponse& response, bool with_partitions);
 
 // Returns the progress of all links together.

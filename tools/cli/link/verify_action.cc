@@ -42,7 +42,7 @@ absl::Status ComparePartition(const LinkContext& context, v1::VerifyLinkRequest 
       return absl::OkStatus();
     if (step.next_offset() <= request.offset() && !step.has_more()) {
       return MakeError(v1::NOT_READY, "the comparison of ", name, " makes no progress at offset ",
-                       request.offset(), "; see 'conclave link status', and try again");
+                       request.offset(), "; see 'conclave link describe', and try again");
     }
     request.set_offset(step.next_offset());
     request.set_has_more(step.has_more());

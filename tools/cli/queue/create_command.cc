@@ -109,7 +109,7 @@ class QueueCreation {
       return absl::OkStatus();
     return MakeError(v1::NON_EMPTY_GROUP, "the workers will need the permission to write to topic ",
                      settings_[kDeadLetterTopic],
-                     ". Stop them, give it to them with 'conclave acl add', and try again");
+                     ". Stop them, give it to them with 'conclave acl create', and try again");
   }
 
   absl::Status StoreSettings(bool validate_only) {
@@ -240,8 +240,7 @@ void AddQueueCreateCommand(Command& queue, const Globals& globals, Run& run) {
   command->Footer(
       "The command creates the topics NAME and NAME-dead, and the share group NAME.\n"
       "It keeps what exists already, and changes only the settings that you give or that are not "
-      "set.\n"
-      "Example: conclave queue create mail --attempts 3");
+      "set.");
   command->AddOption("name", arguments->name, "Name of the queue")->Required()->Check(GroupName());
   Option* topic =
       command->AddOption("--topic", arguments->topic, "Take the jobs from this existing topic");
@@ -255,7 +254,7 @@ void AddQueueCreateCommand(Command& queue, const Globals& globals, Run& run) {
       ->Check(Range(1, INT32_MAX))
       ->Excludes(topic);
   command
-      ->AddOption("--replicas", arguments->replicas,
+      ->AddOption("--replication-factor,--replicas", arguments->replicas,
                   "Number of replicas of new topics (default: that of the cluster)")
       ->Check(Range(1, INT16_MAX));
   command

@@ -146,7 +146,7 @@ void AddVoterCommands(Command& quorum, const Globals& globals, Run& run) {
         "--directory-id", arguments->directory_id,
         "Directory id of the new controller, if another running controller has its node id");
     command->Footer(
-        "First format an empty directory with 'conclave storage format', without "
+        "First format an empty directory with 'conclave node format-directory', without "
         "--initial-voters.\nStart the new controller on it with controller.bootstrap=ID@HOST:PORT "
         "of a running one.");
   }

@@ -207,8 +207,7 @@ void AddRollingRestartCommand(Command& cluster, const Globals& globals, Run& run
       "The controllers come first, with the active one last. Before each node, the command waits "
       "until it is safe to stop.\nAfterwards it waits until the node has restarted and is in sync. "
       "It stops at the first failure, and says how to continue.\n--timeout limits each of these "
-      "steps; its default is 10m here.\nExample:\n  conclave cluster rolling-restart --command "
-      "'ssh $CONCLAVE_NODE_HOST sudo systemctl restart conclave-$CONCLAVE_NODE_ROLE'");
+      "steps; its default is 10m here.");
   command->OnParsed([&globals, &run, arguments] {
     if (arguments->nodes.empty()) arguments->nodes = {"controllers", "brokers"};
     run = [&globals, arguments] { return RollingRestart(globals, *arguments); };

@@ -29,7 +29,7 @@ constexpr size_t kMaxFilters = 1000;
 
 struct AclArguments {
   AclOptions options;
-  // The options of 'acl remove'.
+  // The options of 'acl delete'.
   bool all = false;
   bool yes = false;
 };
@@ -152,8 +152,8 @@ int RemoveAllAcls(const Globals& globals, AdminSession& session, const AclArgume
 // Returns the command that changes a denial; empty if the request is allowed.
 std::string CommandToAllow(v1::Acl asked, const v1::ExplainAccessResponse& answer) {
   if (answer.allowed()) return "";
-  if (answer.has_acl()) return "conclave acl remove " + OptionsFor(answer.acl());
-  return "conclave acl add " + OptionsFor(asked);
+  if (answer.has_acl()) return "conclave acl delete " + OptionsFor(answer.acl());
+  return "conclave acl create " + OptionsFor(asked);
 }
 
 void PrintExplanation(const v1::Acl& asked, const v1::ExplainAccessResponse& answer) {
@@ -295,7 +295,7 @@ Run ExplainRun(const Globals& globals, AclOptions options) {
 void AddRemoveAclsCommand(Command& group, const std::shared_ptr<AclArguments>& arguments,
                           const Globals& globals, Run& run) {
   Command* remove = group.AddCommand(
-      "remove", "Remove exactly the ACLs that 'acl add' creates with the same options");
+      "delete", "Delete exactly the ACLs that 'acl create' creates with the same options");
   AddResourceOptions(*remove, arguments->options, /*with_prefixes=*/true);
   const std::vector<Option*> permissions = AddPermissionOptions(*remove, arguments->options);
   Option* all = remove->AddFlag(
@@ -322,19 +322,14 @@ void AddRemoveAclsCommand(Command& group, const std::shared_ptr<AclArguments>& a
 }  // namespace
 
 void AddAclCommands(Command& app, const Globals& globals, Run& run) {
-  Command* group = app.AddGroup("acl", "Add, remove, list and explain the permissions of users");
+  Command* group = app.AddGroup("acl", "Create, delete, list and explain the permissions of users");
   auto arguments = std::make_shared<AclArguments>();
   AclOptions& options = arguments->options;
 
   Command* add =
-      group->AddCommand("add", "Allow or deny operations on topics, groups or the cluster");
+      group->AddCommand("create", "Allow or deny operations on topics, groups or the cluster");
   AddResourceOptions(*add, options, /*with_prefixes=*/true);
   AddPermissionOptions(*add, options);
-  add->Footer(
-      "Examples:\n"
-      "  conclave acl add --user shop --producer --topic orders\n"
-      "  conclave acl add --user billing --consumer --topic orders --group billing\n"
-      "  conclave acl add --user monitor --operation describe --cluster");
   add->OnParsed(
       [&globals, &run, arguments] { run = WithAcls(globals, arguments->options, AddAcls); });
 

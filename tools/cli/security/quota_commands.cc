@@ -191,7 +191,7 @@ void AddQuotaCommands(Command& app, const Globals& globals, Run& run) {
   });
 
   Command* remove = group->AddCommand(
-      "remove", "Remove all limits of a quota or some of them, and show what is left");
+      "delete", "Delete all limits of a quota or some of them, and show what is left");
   AddEntityOptions(*remove, *arguments);
   remove->AddFlag("--produce", arguments->removes_produce, "Remove only the limit for producing");
   remove->AddFlag("--fetch", arguments->removes_fetch, "Remove only the limit for fetching");

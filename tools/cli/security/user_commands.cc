@@ -52,7 +52,7 @@ absl::Status CheckUser(AdminSession& session, const std::string& name, bool is_n
                      " exists already; 'conclave user passwd' changes its password");
   }
   return MakeError(v1::RESOURCE_NOT_FOUND, "there is no user ", name,
-                   "; 'conclave user add' creates one");
+                   "; 'conclave user create' creates one");
 }
 
 absl::StatusOr<std::string> NewPasswordOf(const UserArguments& arguments) {
@@ -87,7 +87,7 @@ int SetPassword(const Globals& globals, const UserArguments& arguments, bool is_
               << (is_new ? " was created" : " has a new password")
               << (file.empty() ? "" : "; the password is in " + file) << std::endl;
     if (is_new)
-      std::cout << "To give the user permissions, see 'conclave acl add --help'." << std::endl;
+      std::cout << "To give the user permissions, see 'conclave acl create --help'." << std::endl;
     return kDone;
   });
 }
@@ -100,7 +100,7 @@ void ReportRemainingAcls(AdminSession& session, const std::string& name) {
   if (response.ok() && response->acls().empty()) return;
   std::cerr << "conclave: the ACLs of " << Printable(name)
             << " still apply to certificates, tokens and new users with this name. To remove them, "
-               "use 'conclave acl remove --all --user "
+               "use 'conclave acl delete --all --user "
             << Printable(name) << "'" << std::endl;
 }
 
@@ -117,7 +117,7 @@ int RemoveUser(const Globals& globals, const std::string& name) {
       std::cout << "user " << Printable(name) << " was removed" << std::endl;
     }
     std::cerr << "conclave: a certificate or a token with this name can still log in. To block it, "
-                 "use 'conclave acl add --deny'"
+                 "use 'conclave acl create --deny'"
               << std::endl;
     ReportRemainingAcls(session, name);
     return kDone;
@@ -185,7 +185,7 @@ void AddUserCommands(Command& app, const Globals& globals, Run& run) {
   };
   for (const bool is_new : {true, false}) {
     Command* command =
-        is_new ? add("add", "Create a user, for Conclave's and Kafka's clients")
+        is_new ? add("create", "Create a user, for Conclave's and Kafka's clients")
                : add("passwd", "Change the password of a user, and end its open logins");
     Option* file = command->AddOption("--password-file", arguments->password_file,
                                       "Read the password from this file");
@@ -205,15 +205,15 @@ void AddUserCommands(Command& app, const Globals& globals, Run& run) {
       run = [&globals, arguments, is_new] { return SetPassword(globals, *arguments, is_new); };
     });
   }
-  add("remove",
-      "Remove the password and the roles of a user, and end its open logins. Its ACLs stay")
+  add("delete",
+      "Delete the password and the roles of a user, and end its open logins. Its ACLs stay")
       ->OnParsed([&globals, &run, arguments] {
         run = [&globals, arguments] { return RemoveUser(globals, arguments->name); };
       });
   for (const bool remove : {false, true}) {
     Command* command =
         remove ? add("remove-role", "Take a role away from a user")
-               : add("add-role", "Give a user the ACLs of a role; see 'acl add --role'");
+               : add("add-role", "Give a user the ACLs of a role; see 'acl create --role'");
     command->AddOption("role", arguments->role, "Name of the role")
         ->Required()
         ->Check(RoleOrGroupName());

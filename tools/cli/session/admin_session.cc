@@ -95,6 +95,7 @@ AdminSession::~AdminSession() {
   // Ends the clients' retries before the transport is destroyed.
   std::promise<void> gone;
   executor_.Post([&] {
+    port_check_.Cancel();
     transactions_.reset();
     links_.reset();
     groups_.reset();

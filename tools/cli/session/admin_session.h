@@ -19,6 +19,7 @@
 #include "common/network/grpc/grpc_transport.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/session/cluster_access.h"
+#include "tools/cli/session/kafka_port_check.h"
 
 namespace conclave::tools {
 
@@ -59,6 +60,7 @@ class AdminSession {
   SystemClock clock_;
   ThreadExecutor executor_;
   std::unique_ptr<GrpcTransport> transport_;
+  KafkaPortCheck port_check_{access_.bootstrap, *transport_, executor_};
   std::unique_ptr<client::AdminClient> client_;
   std::unique_ptr<client::GroupAdmin> groups_;
   std::unique_ptr<client::LinkAdmin> links_;

@@ -39,6 +39,7 @@ DataSession::DataSession(ClusterAccess access, Duration timeout)
 
 DataSession::~DataSession() {
   Run([this] {
+    port_check_.Cancel();
     producer_.reset();
     transactional_producer_.reset();
     consumer_.reset();

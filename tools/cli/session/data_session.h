@@ -24,6 +24,7 @@
 #include "common/network/grpc/grpc_transport.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/session/admin_session.h"
+#include "tools/cli/session/kafka_port_check.h"
 
 namespace conclave::tools {
 
@@ -146,6 +147,7 @@ class DataSession {
   SystemClock clock_;
   ThreadExecutor executor_;
   std::unique_ptr<GrpcTransport> transport_;
+  KafkaPortCheck port_check_{access_.bootstrap, *transport_, executor_};
   size_t producer_buffer_ = 0;
   std::unique_ptr<client::Producer> producer_;
   std::unique_ptr<client::TransactionalProducer> transactional_producer_;

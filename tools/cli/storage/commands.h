@@ -5,7 +5,8 @@
 
 namespace conclave::tools {
 
-// These functions add the command groups 'storage' and 'dump' to the program.
+// These functions add the commands for data directories to the existing group 'node', and add the
+// group 'dump'.
 void AddStorageCommands(Command& app, const Globals& globals, Run& run);
 void AddDumpCommands(Command& app, const Globals& globals, Run& run);
 

@@ -45,7 +45,7 @@ absl::StatusOr<FormatRequest> FormatRequestOf(FileSystem& fs, const FormatArgume
   const auto cluster_id = ClusterId::Parse(arguments.cluster_id);
   if (!cluster_id || cluster_id->IsNone()) {
     return MakeError(v1::INVALID_REQUEST, "\"", arguments.cluster_id,
-                     "\" is not a cluster id; 'conclave storage random-id' generates one");
+                     "\" is not a cluster id; 'conclave node random-id' generates one");
   }
   FormatRequest request;
   request.directory = arguments.directory;
@@ -91,10 +91,10 @@ int RandomId(const Globals& globals) {
   return kDone;
 }
 
-void AddFormatCommand(Command& storage, const Globals& globals, Run& run) {
+void AddFormatCommand(Command& storage, const char* name, const Globals& globals, Run& run) {
   auto arguments = std::make_shared<FormatArguments>();
   Command* format = storage.AddCommand(
-      "format", "Prepare an empty directory for a new node, or as a new disk of a broker");
+      name, "Prepare an empty directory for a new node, or as a new disk of a broker");
   format->AddOption("--data-dir", arguments->directory, "Directory to format")
       ->Check(NotEmpty())
       ->Suggest(Suggestion::kFiles)
@@ -103,26 +103,29 @@ void AddFormatCommand(Command& storage, const Globals& globals, Run& run) {
                      ->Check(OneOf({"controller", "broker"}));
   Option* node = format->AddOption("--node-id,--broker-id", arguments->node_id,
                                    "Id of the node (node.id or broker.id), 0 or more");
-  Option* cluster = format->AddOption(
-      "--cluster-id", arguments->cluster_id,
-      "Id of the cluster, the same for all its nodes. 'conclave storage random-id' "
-      "generates one");
+  Option* cluster =
+      format->AddOption("--cluster-id", arguments->cluster_id,
+                        "Id of the cluster, the same for all its nodes. 'conclave node random-id' "
+                        "generates one");
   Option* voters = format->AddOption(
       "--initial-voters", arguments->initial_voters,
       "For the first controllers of a new cluster: all of them, as id@host:port#directory-id, "
       "separated by commas. Use the same text for each controller. Generate each directory-id "
-      "with 'conclave storage random-id'. Without this option a controller joins an existing "
+      "with 'conclave node random-id'. Without this option a controller joins an existing "
       "cluster as an observer, and needs the setting controller.bootstrap");
   Option* like = format
                      ->AddOption("--like", arguments->like,
                                  "Another data directory of the same broker, from which the role "
                                  "and both ids are taken")
+                     ->ValueName("DIR")
                      ->Check(NotEmpty())
                      ->Suggest(Suggestion::kFiles);
   for (Option* other : {role, node, cluster, voters}) like->Excludes(other);
-  format->AddFlag("--allow-shared-disk", arguments->allow_shared_disk,
-                  "With --like: accept a directory on the root file system, or on the same one as "
-                  "the other directory");
+  format
+      ->AddFlag("--allow-shared-disk", arguments->allow_shared_disk,
+                "With --like: accept a directory on the root file system, or on the same one as "
+                "the other directory")
+      ->Needs(like);
   format->Footer(
       "A new node needs --role, --node-id and --cluster-id. A new disk of a broker needs only "
       "--like.\nSee 'Add a disk' and 'Replace a disk' in docs/operations.md.");
@@ -136,15 +139,12 @@ void AddFormatCommand(Command& storage, const Globals& globals, Run& run) {
   });
 }
 
-}  // namespace
-
-void AddStorageCommands(Command& app, const Globals& globals, Run& run) {
-  Command* storage = app.AddGroup("storage", "Manage the data directories of nodes");
-
-  AddFormatCommand(*storage, globals, run);
+void AddDirectoryCommands(Command* storage, const char* format, const char* describe,
+                          const Globals& globals, Run& run) {
+  AddFormatCommand(*storage, format, globals, run);
 
   auto directory = std::make_shared<std::string>();
-  Command* info = storage->AddCommand("info", "Show which node a data directory belongs to");
+  Command* info = storage->AddCommand(describe, "Show which node a data directory belongs to");
   info->AddOption("--data-dir", *directory, "Directory to show")
       ->Suggest(Suggestion::kFiles)
       ->Required();
@@ -155,6 +155,15 @@ void AddStorageCommands(Command& app, const Globals& globals, Run& run) {
   Command* random_id =
       storage->AddCommand("random-id", "Generate a random id for a cluster or a directory");
   random_id->OnParsed([&globals, &run] { run = [&globals] { return RandomId(globals); }; });
+}
+
+}  // namespace
+
+void AddStorageCommands(Command& app, const Globals& globals, Run& run) {
+  AddDirectoryCommands(&app.CommandNamed("node"), "format-directory", "describe", globals, run);
+  Command* old = app.AddGroup("storage", "These commands are now a part of 'conclave node'");
+  old->Hide();
+  AddDirectoryCommands(old, "format", "info", globals, run);
 }
 
 }  // namespace conclave::tools

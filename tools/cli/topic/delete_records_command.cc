@@ -13,7 +13,7 @@
 namespace conclave::tools {
 namespace {
 
-constexpr char kEnd[] = "end";
+constexpr char kLatest[] = "latest";
 constexpr int64_t kHighWatermark = -1;
 
 struct Arguments {
@@ -25,13 +25,13 @@ struct Arguments {
 ValueCheck OffsetOrEnd() {
   return {[](const std::string& text) -> std::string {
             int64_t offset = 0;
-            if (text == kEnd) return "";
+            if (text == kLatest) return "";
             if (absl::SimpleAtoi(text, &offset) && offset >= 0) return "";
             return absl::StrCat(
                 "\"", text,
-                "\" is not an offset; use a number from 0 up, or \"end\" to delete all records");
+                "\" is not an offset; use a number from 0 up, or \"latest\" to delete all records");
           },
-          "OFFSET|end"};
+          "OFFSET"};
 }
 
 int DeleteRecords(const Globals& globals, const Arguments& arguments) {
@@ -40,7 +40,8 @@ int DeleteRecords(const Globals& globals, const Arguments& arguments) {
   partition->set_topic(arguments.topic);
   partition->set_partition(arguments.partition);
   int64_t before = kHighWatermark;
-  if (arguments.before != kEnd && !absl::SimpleAtoi(arguments.before, &before)) return kWrongUsage;
+  if (arguments.before != kLatest && !absl::SimpleAtoi(arguments.before, &before))
+    return kWrongUsage;
   partition->set_before_offset(before);
   return WithSession(globals, [&](AdminSession& session) -> int {
     const auto response = session.Call(&client::AdminClient::DeleteRecords, std::move(request));
@@ -81,7 +82,8 @@ void AddDeleteRecords(Command& topic, const Globals& globals, Run& run) {
       ->Check(Range(0, INT32_MAX));
   command
       ->AddOption("--before", arguments->before,
-                  "Delete all records below this offset; \"end\" deletes all committed records")
+                  "Delete all records below this offset; \"latest\" deletes all committed records")
+      ->Transform(&ToKafkaPosition)
       ->Required()
       ->Check(OffsetOrEnd());
   command->OnParsed([&globals, &run, arguments] {

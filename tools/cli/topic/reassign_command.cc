@@ -178,7 +178,7 @@ void AddReassignCommand(Command& topic, const Globals& globals, Run& run) {
       ->Check(WholeNumber(0))
       ->Excludes(without);
   AddMoveOptions(*reassign, *arguments);
-  reassign->AddFlag("--validate-only", arguments->validate_only,
+  reassign->AddFlag("--dry-run,--validate-only", arguments->validate_only,
                     "Show the new assignment without changing anything");
   reassign->OnParsed([&globals, &run, arguments] {
     DropRepeated(arguments->topics);

@@ -58,7 +58,8 @@ void PrintChangedSettings(const std::vector<v1::TopicDescription>& topics,
   for (const v1::TopicDescription& topic : topics) {
     for (const v1::ConfigEntry& entry : topic.configs()) {
       if (!arguments.Changes(entry.key())) continue;
-      rows.push_back({topic.name(), entry.key(), entry.value(), OriginName(entry.origin())});
+      rows.push_back(
+          {topic.name(), entry.key(), TopicSettingText(entry), OriginName(entry.origin())});
     }
   }
   PrintTable({"TOPIC", "SETTING", arguments.validate_only ? "VALUE BEFORE" : "VALUE", "ORIGIN"},
@@ -68,9 +69,7 @@ void PrintChangedSettings(const std::vector<v1::TopicDescription>& topics,
 void PrintAltered(const Globals& globals, const std::vector<v1::TopicDescription>& topics,
                   const AlterArguments& arguments) {
   const bool one = arguments.names.size() == 1;
-  if (!globals.json()) {
-    return one ? PrintSettings(topics.front()) : PrintChangedSettings(topics, arguments);
-  }
+  if (!globals.json()) return PrintChangedSettings(topics, arguments);
   Json all = Json::Array();
   for (const v1::TopicDescription& topic : topics) {
     const Json json = {{"name", topic.name()}, {"config", SettingsToJson(topic)}};
@@ -100,7 +99,7 @@ int Alter(const Globals& globals, const AlterArguments& arguments) {
     for (const v1::TopicDescription& topic : response->topics()) {
       if (topic.error().code() == v1::NONE) {
         topics.push_back(topic);
-        // With --validate-only, the description still has the old policy.
+        // With --dry-run, the description still has the old policy.
         if (!arguments.validate_only || !arguments.Changes("cleanup.policy")) {
           PrintSettingWarnings(topic.name(), arguments.set, SettingOf(topic, "cleanup.policy"));
         }
@@ -133,7 +132,7 @@ void AddTopicAlterCommand(Command& topic, const Globals& globals, Run& run) {
       ->Check(Utf8Text())
       ->Suggest(Suggestion::kTopics);
   Option* set = alter
-                    ->AddOption("--set", arguments->set,
+                    ->AddOption("--set,--config", arguments->set,
                                 "Setting to change, as key=value (repeatable). Durations and sizes "
                                 "may have a unit, such as retention.ms=7d or segment.bytes=1GiB")
                     ->OneValuePerUse()
@@ -142,6 +141,7 @@ void AddTopicAlterCommand(Command& topic, const Globals& globals, Run& run) {
   Option* unset = alter
                       ->AddOption("--unset", arguments->unset,
                                   "Name of a setting to reset to its default (repeatable)")
+                      ->ValueName("KEY")
                       ->OneValuePerUse();
   alter
       ->AddOption("--partitions", arguments->partitions,
@@ -150,10 +150,12 @@ void AddTopicAlterCommand(Command& topic, const Globals& globals, Run& run) {
       ->Check(Range(1, INT32_MAX))
       ->Excludes(set)
       ->Excludes(unset);
-  alter->AddFlag("--allow-deletion", arguments->allow_deletion,
-                 "Allow a change that can delete records, such as a shorter retention or another "
-                 "cleanup.policy");
-  alter->AddFlag("--validate-only", arguments->validate_only,
+  alter
+      ->AddFlag("--allow-deletion", arguments->allow_deletion,
+                "Allow a change that can delete records, such as a shorter retention or another "
+                "cleanup.policy")
+      ->Excludes(alter->OptionNamed("--partitions"));
+  alter->AddFlag("--dry-run,--validate-only", arguments->validate_only,
                  "Check the request without changing anything");
   alter->OnParsed([&globals, &run, arguments] {
     CheckAlterArguments(*arguments);

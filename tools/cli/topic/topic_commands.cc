@@ -185,7 +185,7 @@ void AddTopicCommands(Command& app, const Globals& globals, Run& run) {
       ->Check(PlausibleSetting());
   create->AddFlag("--if-not-exists", arguments->if_not_exists,
                   "Leave a topic unchanged if it exists, and do not count that as an error");
-  create->AddFlag("--validate-only", arguments->validate_only,
+  create->AddFlag("--dry-run,--validate-only", arguments->validate_only,
                   "Check the request without changing anything");
   create->OnParsed([&globals, &run, arguments, partitions, replicas] {
     arguments->partitions_given = partitions->count() > 0;

@@ -26,6 +26,7 @@ struct DescribeArguments {
   // Empty: all topics.
   std::vector<std::string> names;
   PartitionFilter filter;
+  bool with_defaults = false;
 };
 
 std::string Joined(const google::protobuf::RepeatedField<int32_t>& ids) {
@@ -129,22 +130,24 @@ Row RowOf(const v1::PartitionDescription& p) {
           note};
 }
 
-void PrintTopic(const v1::TopicDescription& topic) {
-  std::cout << "topic " << topic.name() << ", id " << IdText(topic.topic_id()) << "\n\n";
+void PrintTopic(const v1::TopicDescription& topic, bool with_defaults) {
+  std::cout << "topic " << topic.name() << ", id " << IdText(topic.topic_id())
+            << (topic.has_source_cluster_id() ? ", a read-only copy that a link fills" : "")
+            << "\n\n";
   std::vector<Row> rows;
   for (const v1::PartitionDescription& partition : topic.partitions()) {
     rows.push_back(RowOf(partition));
   }
   PrintTable(Headings(), rows);
   std::cout << '\n';
-  PrintSettings(topic);
+  PrintSettings(topic, with_defaults);
 }
 
-void PrintTopics(const std::vector<v1::TopicDescription>& topics) {
+void PrintTopics(const std::vector<v1::TopicDescription>& topics, bool with_defaults) {
   if (topics.empty()) std::cout << "there are no topics" << std::endl;
   for (size_t i = 0; i < topics.size(); ++i) {
     if (i > 0) std::cout << '\n';
-    PrintTopic(topics[i]);
+    PrintTopic(topics[i], with_defaults);
   }
 }
 
@@ -196,7 +199,7 @@ int DescribeTopics(const Globals& globals, const DescribeArguments& arguments) {
     } else if (topics.empty() && exit_code != kDone) {
       return exit_code;
     } else if (arguments.filter.SelectsAll()) {
-      PrintTopics(topics);
+      PrintTopics(topics, arguments.with_defaults);
     } else {
       PrintSelected(topics, arguments.filter);
     }
@@ -216,6 +219,11 @@ void AddTopicDescribeCommand(Command& topic, const Globals& globals, Run& run) {
                     "Show only partitions that have no leader");
   describe->AddFlag("--under-replicated", arguments->filter.under_replicated,
                     "Show only partitions that lack in-sync replicas, including offline ones");
+  describe
+      ->AddFlag("--all", arguments->with_defaults,
+                "Also show the settings that have their defaults. JSON always has them")
+      ->Excludes(describe->OptionNamed("--offline"))
+      ->Excludes(describe->OptionNamed("--under-replicated"));
   describe->OnParsed([&globals, &run, arguments] {
     run = [&globals, arguments] { return DescribeTopics(globals, *arguments); };
   });

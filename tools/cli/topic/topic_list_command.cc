@@ -60,12 +60,15 @@ int ListTopics(const Globals& globals) {
       Json json = {{"name", topic.name()},
                    {"topic_id", IdText(topic.topic_id())},
                    {"partitions", topic.partitions_size()},
-                   {"replication_factor", replicas}};
+                   {"replication_factor", replicas},
+                   {"read_only_copy",
+                    topic.has_configs_error() ? Json() : Json(topic.has_source_cluster_id())}};
       summary.AddTo(json);
       topics.Add(json);
-      rows.push_back({topic.name(), std::to_string(topic.partitions_size()),
-                      std::to_string(replicas), summary.HealthText(), summary.SizeCell(),
-                      summary.RecordsCell(), IdText(topic.topic_id())});
+      rows.push_back(
+          {topic.name(), std::to_string(topic.partitions_size()), std::to_string(replicas),
+           summary.HealthText() + (topic.has_source_cluster_id() ? " (read-only copy)" : ""),
+           summary.SizeCell(), summary.RecordsCell(), IdText(topic.topic_id())});
     }
     if (globals.json()) {
       PrintJson({{"topics", topics}});

@@ -6,6 +6,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "common/base/bytes/printable.h"
+#include "common/data/config/topic_config.h"
 #include "common/data/config/topic_defaults.h"
 #include "common/data/config/units.h"
 #include "tools/cli/base/cli.h"
@@ -119,6 +120,21 @@ const char* OriginName(v1::ConfigOrigin origin) {
   }
 }
 
+std::string SettingText(const std::string& unit, const std::string& value) {
+  int64_t number = 0;
+  if (!absl::SimpleAtoi(value, &number) || number <= 0 || number == INT64_MAX) return value;
+  if (unit == "ms") return DurationWithUnit(number);
+  if (unit == "minutes" && number < INT32_MAX) return DurationWithUnit(number * 60'000);
+  if (unit != "bytes") return value;
+  std::string size = SizeWithUnit(number);
+  return size.insert(size.find_first_not_of("0123456789"), " ");
+}
+
+std::string TopicSettingText(const v1::ConfigEntry& entry) {
+  const SettingDefinition* definition = TopicSettings().Find(entry.key());
+  return definition == nullptr ? entry.value() : SettingText(definition->unit, entry.value());
+}
+
 Json SettingsToJson(const v1::TopicDescription& topic) {
   Json config = Json::Object();
   for (const v1::ConfigEntry& entry : topic.configs()) {
@@ -127,7 +143,7 @@ Json SettingsToJson(const v1::TopicDescription& topic) {
   return config;
 }
 
-void PrintSettings(const v1::TopicDescription& topic) {
+void PrintSettings(const v1::TopicDescription& topic, bool with_defaults) {
   if (topic.configs_error().code() != v1::NONE) {
     std::cout << "The settings are not shown: " << Printable(topic.configs_error().message())
               << std::endl;
@@ -135,9 +151,13 @@ void PrintSettings(const v1::TopicDescription& topic) {
   }
   std::vector<std::vector<std::string>> rows;
   for (const v1::ConfigEntry& entry : topic.configs()) {
-    rows.push_back({entry.key(), entry.value(), OriginName(entry.origin())});
+    if (with_defaults || entry.origin() != v1::CONFIG_ORIGIN_DEFAULT)
+      rows.push_back({entry.key(), TopicSettingText(entry), OriginName(entry.origin())});
   }
-  PrintTable({"SETTING", "VALUE", "ORIGIN"}, rows);
+  if (!rows.empty()) PrintTable({"SETTING", "VALUE", "ORIGIN"}, rows);
+  if (!with_defaults)
+    std::cout << (rows.empty() ? "All" : "The other")
+              << " settings have their defaults; --all shows them." << std::endl;
 }
 
 }  // namespace conclave::tools

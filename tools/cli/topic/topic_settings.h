@@ -30,9 +30,14 @@ void PrintSettingWarnings(const std::string& topic, const std::vector<std::strin
 // Returns where the value of a setting comes from, such as "default".
 const char* OriginName(v1::ConfigOrigin origin);
 
-// Return and print all settings of a topic with their values and origins.
+// Returns a value as tables show it, such as "7d" or "1 GiB". `unit` is SettingDefinition::unit.
+std::string SettingText(const std::string& unit, const std::string& value);
+std::string TopicSettingText(const v1::ConfigEntry& entry);
+
+// Returns all settings of a topic with their values and origins.
 Json SettingsToJson(const v1::TopicDescription& topic);
-void PrintSettings(const v1::TopicDescription& topic);
+// Prints the settings that somebody has set, or all of them.
+void PrintSettings(const v1::TopicDescription& topic, bool with_defaults);
 
 }  // namespace conclave::tools
 

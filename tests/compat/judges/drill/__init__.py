@@ -105,7 +105,7 @@ def _failover(session):
             a.start_again()
             _follow(b, "migration.md", "link delete NAME", NAME="standby")
             _follow(a, "migration.md", "link create back --from B:9092 --take-over", "--yes", B=b.bootstrap)
-            _follow(a, "migration.md", "link status back --wait")
+            _follow(a, "migration.md", "link describe back --wait")
             _follow(a, "migration.md", "link verify back")
             process.communicate(timeout=120)
         _follow(a, "migration.md", "link promote back", "--accept-repeats")

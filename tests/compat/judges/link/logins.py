@@ -85,7 +85,7 @@ def _least_permissions(session, source, copy, _):
     _allow(source, "link", (_TOPIC, topic, _READ))
     expect_in("is unknown", failure_of(_check, session, copy, settings))
     _allow(source, "link", (_CLUSTER, "kafka-cluster", _DESCRIBE_CONFIGS))
-    expect_in("conclave user add admin", _check(session, copy, settings))
+    expect_in("conclave user create admin", _check(session, copy, settings))
     link = Link(session, source, copy, topic, login=_options(session, settings))
     _copy_record(link, source, topic)
     wait_until(lambda: "shop" in session.programs.output([*copy.command(), "acl", "list"]),

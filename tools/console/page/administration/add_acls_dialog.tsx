@@ -33,7 +33,7 @@ async function createAcls(acls: Acl[]) {
   return `${counted(acls.length, "ACL")} ${acls.length === 1 ? "was" : "were"} added.`;
 }
 
-/** Creates the same ACLs as the options --consumer and --producer of `conclave acl add`. */
+/** Creates the same ACLs as the options --consumer and --producer of `conclave acl create`. */
 function PurposeForm({ isConsumer, principal, close, children }: FormProps & { isConsumer: boolean }) {
   const [topic, setTopic] = useState("");
   const [group, setGroup] = useState("");
@@ -64,7 +64,7 @@ function PurposeForm({ isConsumer, principal, close, children }: FormProps & { i
       isWide
       close={close}
       submit={() => createAcls(acls)}
-      command={command("acl add", [], options)}
+      command={command("acl create", [], options)}
     >
       {children}
       <div className="fields">

@@ -119,7 +119,7 @@ const NoLinks = () => (
 
 export function LinksView() {
   return (
-    <View title="Links" command={command("link status")}>
+    <View title="Links" command={command("link describe")}>
       <Loaded reading={useSource(status)}>
         {({ links }) => (links.length ? links.map((it) => <LinkCards key={it.link.name} {...it} />) : <NoLinks />)}
       </Loaded>

@@ -48,7 +48,7 @@ function PasswordDialog({ user, close }: { user?: string; close: () => void }) {
       isDisabled={isTaken || password !== repeated}
       close={close}
       submit={submit}
-      command={command(user ? "user passwd" : "user add", [name || "NAME"])}
+      command={command(user ? "user passwd" : "user create", [name || "NAME"])}
     >
       {user ? (
         <p>This ends the open logins of the user.</p>
@@ -92,7 +92,7 @@ function RemoveDialog({ user, close }: { user: string; close: () => void }) {
       isDangerous
       close={close}
       submit={submit}
-      command={command("user remove", [user])}
+      command={command("user delete", [user])}
     >
       <Notice tone="warning" title={isSelf && "This is your own user."}>
         This removes the password and the roles, and ends the open logins of the user. Its ACLs stay.

@@ -5,7 +5,7 @@ trusted_file() {
   if [ -e authority/trusted.crt ]; then echo authority/trusted.crt; else echo authority/ca.crt; fi
 }
 
-describe_certificate() { conclave cert show "$1" --output json | jq '.certificates[0]'; }
+describe_certificate() { conclave cert describe "$1" --output json | jq '.certificates[0]'; }
 
 # Fails unless the nodes trust the authority, because its certificates would cut them off from each other.
 open_authority() {

@@ -44,8 +44,8 @@ create_authority() {
 
 create_initial_voters() {
   local id voters=""
-  for id in $(seq "$CONTROLLERS"); do voters+=",$id@$(host_of controller "$id"):7300#$(conclave storage random-id)"; done
-  id=$(conclave storage random-id)
+  for id in $(seq "$CONTROLLERS"); do voters+=",$id@$(host_of controller "$id"):7300#$(conclave node random-id)"; done
+  id=$(conclave node random-id)
   jq --null-input --arg name "$RELEASE-founding" --arg voters "${voters#,}" --arg id "$id" \
     '{metadata: {$name}, data: {"controller.voters": $voters, "cluster.id": $id}}' | create_object "$core/configmaps"
 }

@@ -1,0 +1,171 @@
+#include "tools/cli/program/examples.h"
+
+#include <string>
+
+namespace conclave::tools {
+namespace {
+
+// An example belongs to the command with which it begins. program_test.cc parses all of them.
+constexpr const char* kExamples[] = {
+    "topic create orders --partitions 6 --config retention.ms=30d",
+    "topic list",
+    "topic describe orders",
+    "topic alter orders --set retention.ms=90d",
+    "topic alter orders --partitions 12",
+    "topic delete orders",
+    "topic undelete orders",
+    "topic elect-leader orders --preferred",
+    "topic reassign orders --replication-factor 3 --dry-run",
+    "topic delete-records orders --partition 0 --before 1000",
+    "produce orders --file orders.txt",
+    "produce orders --key-separator : < keys-and-values.txt",
+    "consume orders --from-beginning --exit-at-end",
+    "consume orders --group billing",
+    "consume mail --share-group mail --exec ./send-mail",
+    "group list",
+    "group describe billing",
+    "group delete billing",
+    "offsets describe billing",
+    "offsets set billing orders --to earliest --dry-run",
+    "offsets set billing orders --timestamp 2h",
+    "offsets delete billing orders",
+    "queue create mail --attempts 3",
+    "queue list",
+    "queue describe mail",
+    "queue dead-letters mail",
+    "queue redrive mail --error timeout",
+    "queue delete mail",
+    "transaction list",
+    "transaction describe billing-1",
+    "transaction abort billing-1",
+    "cluster health --wait",
+    "cluster prepare prod --controllers m1,m2,m3 --brokers m1,m2,m3",
+    "cluster upgrade --dry-run",
+    "cluster bundle --file bundle.tar.gz",
+    "cluster rolling-restart \\\n    --command 'ssh $CONCLAVE_NODE_HOST sudo systemctl restart "
+    "conclave-$CONCLAVE_NODE_ROLE'",
+    "cluster start",
+    "cluster start --dir secured --secure --kafka-port 19092",
+    "cluster add-broker",
+    "cluster status",
+    "cluster stop",
+    "cluster kill broker-1",
+    "cluster restart broker-1",
+    "cluster delete --yes",
+    "console --bootstrap b1:7400,b2:7400",
+    "console --client-config console.toml --listen 0.0.0.0:7500 --tls-dir console-tls",
+    "broker list",
+    "broker describe 2",
+    "broker safe-to-stop 2 --wait",
+    "broker demote 2",
+    "broker decommission 4",
+    "broker list-stray",
+    "broker delete-stray 2 /mnt/disk1/stray/orders-0",
+    "broker unregister 4",
+    "quorum status",
+    "quorum safe-to-stop 2",
+    "quorum add-voter 4",
+    "quorum remove-voter 1",
+    "quorum replace-voter 2",
+    "quorum transfer-leader 2",
+    "quorum recover --data-dir /var/lib/conclave/controller --from-broker /mnt/disk1",
+    "quorum accept-history --data-dir /mnt/disk1 --quorum-id q1Sh6ZLxQ0W3v8mN2pKdYg",
+    "balance status",
+    "balance plan",
+    "balance pause",
+    "balance resume",
+    "balance throttle 50MiB",
+    "client list --topic orders",
+    "client list --watch",
+    "config list --all",
+    "config describe log.retention.ms",
+    "config set log.retention.ms=30d message.max.bytes=8MiB",
+    "config set --broker 2 log.level=debug",
+    "config unset --broker 2 log.level",
+    "export > cluster.toml",
+    "apply cluster.toml --dry-run",
+    "user create shop --generate-password shop.password",
+    "user passwd shop --password-file new.password",
+    "user delete shop",
+    "user add-role shop writers",
+    "user remove-role shop writers",
+    "user list",
+    "acl create --user shop --producer --topic orders",
+    "acl create --user billing --consumer --topic orders --group billing",
+    "acl create --user monitor --operation describe --cluster",
+    "acl delete --user shop --producer --topic orders",
+    "acl list --user shop",
+    "acl explain --user shop --operation write --topic orders",
+    "quota set --user shop --produce 10MiB",
+    "quota delete --user shop",
+    "quota list",
+    "cert authority ca --new-cluster",
+    "cert node broker-1 --authority ca --role broker --node-id 1 --host b1.example.com",
+    "cert client admin --authority ca --user admin --admin",
+    "cert server console-tls --authority ca --host console.example.com",
+    "cert renew broker-1 --authority ca",
+    "cert trust broker-1 --authority ca --authority ca2",
+    "cert describe broker-1",
+    "cert revoke shop/tls.crt",
+    "cert list-revoked",
+    "bucket set 's3://backups/prod?region=eu-west-1'",
+    "bucket status",
+    "bucket flush",
+    "bucket verify",
+    "bucket move 's3://new-backups/prod?region=eu-west-1'",
+    "bucket restore 's3://backups/prod?region=eu-west-1' --rehearse",
+    "bucket unset",
+    "link check --from kafka1:9092",
+    "link create old --from kafka1:9092 --command-config client.properties",
+    "link list",
+    "link describe old --wait",
+    "link verify old",
+    "link move-group old billing",
+    "link promote old",
+    "link alter old --rate 50MiB",
+    "link pause old",
+    "link resume old",
+    "link repair old orders",
+    "link delete old",
+    "node run /etc/conclave/broker.toml",
+    "node format /etc/conclave/broker.toml",
+    "node check /etc/conclave/broker.toml",
+    "node format-directory --data-dir /mnt/disk2 --like /mnt/disk1",
+    "node describe --data-dir /mnt/disk1",
+    "node random-id",
+    "dump raft --data-dir /var/lib/conclave/controller",
+    "dump metadata --data-dir /var/lib/conclave/controller",
+    "dump snapshot copy.snapshot",
+    "dump segment orders-0/00000000000000000000.log --records",
+    "dump index orders-0/00000000000000000000.index",
+    "bench produce --topic test --records 1000000",
+    "bench consume --topic test --records 1000000",
+    "bench latency --topic test --rate 1000 --records 10000",
+    "bench failover --topic test --seconds 30",
+    "bench groups --topic test --group readers",
+    "completion bash > ~/.conclave-completion",
+    "help topic create",
+};
+
+void AddExamplesOf(const std::string& path, Command& command) {
+  for (const std::string example : kExamples) {
+    if (example == path || example.starts_with(path + " ")) command.Example("conclave " + example);
+  }
+}
+
+}  // namespace
+
+void AddExamples(Command& root) {
+  root.Example("conclave cluster start");
+  root.Example("conclave topic create orders");
+  for (const CommandDescription& top : root.Describe().commands) {
+    AddExamplesOf(top.commands.empty() ? top.name : top.name + " " + top.commands.front().name,
+                  root.CommandNamed(top.name));
+    for (const CommandDescription& command : top.commands) {
+      const std::string path = top.name + " " + command.name;
+      AddExamplesOf(path, root.CommandNamed(path));
+    }
+  }
+}
+
+}  // namespace conclave::tools
