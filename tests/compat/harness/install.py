@@ -286,6 +286,17 @@ def kafkajs():
         it, "npm", "install", "--silent", "--prefix", it, f"kafkajs@{KAFKAJS}")) / "node_modules"
 
 
+def grpc_examples(source, protos):
+    """Returns a built copy of the examples in Go or Node. The build sees only the public .proto files."""
+    def fill(directory):
+        shutil.copytree(source, directory, dirs_exist_ok=True)
+        shutil.copytree(protos / "conclave/v1", directory / "proto/conclave/v1")
+        _run(directory, *(["sh", "build.sh", "proto"] if source.name == "go" else ["npm", "install", "--silent"]))
+
+    files = sorted([*source.rglob("*.*"), *protos.glob("conclave/v1/*")])
+    return _cached(f"examples-{source.name}", [it.read_bytes() for it in files if it.is_file()], fill)
+
+
 def oidc_provider():
     """Returns a directory for NODE_PATH with oidc-provider."""
     return _cached("oidc-provider", OIDC_PROVIDER, lambda it: _run(
