@@ -1,6 +1,8 @@
 # Defines the target Conclave::conclave: the C++ client library with its headers and dependencies.
 if(NOT TARGET Conclave::conclave)
-  get_filename_component(_conclave_prefix "${CMAKE_CURRENT_LIST_DIR}/../../.." ABSOLUTE)
+  # CMake may have found this file through /lib, which is a link to /usr/lib.
+  get_filename_component(_conclave_prefix "${CMAKE_CURRENT_LIST_DIR}" REALPATH)
+  get_filename_component(_conclave_prefix "${_conclave_prefix}/../../.." ABSOLUTE)
   add_library(Conclave::conclave STATIC IMPORTED)
   set_target_properties(Conclave::conclave PROPERTIES
     IMPORTED_LOCATION "${_conclave_prefix}/lib/libconclave.a"

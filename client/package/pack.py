@@ -15,16 +15,8 @@ import tempfile
 INCLUDE = re.compile(r'^(\s*#\s*include\s*)"([^"]+)"', re.MULTILINE)
 TARGETS = {
     "ConclaveConfig.cmake": ("lib/cmake/Conclave/ConclaveConfig.cmake", ";"),
+    "ConclaveConfigVersion.cmake": ("lib/cmake/Conclave/ConclaveConfigVersion.cmake", ";"),
     "conclave.pc": ("lib/pkgconfig/conclave.pc", " "),
-}
-# The public headers that had other names in version 0.2. Programs may still include those.
-FORMER_NAMES = {
-    "common/clock/system_clock.h": "common/base/clock/system_clock.h",
-    "common/error/error.h": "common/base/error/error.h",
-    "common/executor/thread_executor.h": "common/base/executor/thread_executor.h",
-    "common/random/entropy.h": "common/base/random/entropy.h",
-    "common/random/random.h": "common/base/random/random.h",
-    "common/transport/grpc_transport.h": "common/network/grpc/grpc_transport.h",
 }
 
 
@@ -74,15 +66,15 @@ def main(description, output):
     headers = collect_headers(
         {include_name(name): path for name, path in package["headers"].items()},
         [include_name(name) for name in package["public_headers"]])
-    for former, name in FORMER_NAMES.items():
-        headers[installed_name(former)] = f'#include "{installed_name(name)}"\n'
     files = {"include/" + name: text.encode() for name, text in headers.items()}
     files["lib/libconclave.a"] = merge_archives(package["archives"])
+    with open(package["release"], encoding="utf-8") as file:
+        version = re.search(r'\.version = "([^"]+)"', file.read())[1]
     for name, path in package["templates"].items():
         target, separator = TARGETS[name]
         with open(path, encoding="utf-8") as file:
             text = file.read().replace("@LINK_FLAGS@", separator.join(package["link_flags"]))
-        files[target] = text.encode()
+        files[target] = text.replace("@VERSION@", version).encode()
 
     with tarfile.open(output, "w") as tar:
         for name, content in sorted(files.items()):

@@ -70,6 +70,7 @@ class ExamplesTest(unittest.TestCase):
         self.check_jobs(f"{build}/jobs")
         self.check_grpc_is_unchanged(f"{build}/greet")
         self.check_pkg_config(prefix)
+        self.check_cmake_version(prefix)
 
     def check_blocking_clients(self, greet):
         self.cluster.must("topic", "create", "greetings", "--replicas", 1)
@@ -145,6 +146,19 @@ class ExamplesTest(unittest.TestCase):
         program = source[:-len(".cc")]
         must_run("g++", "-std=c++20", source, "-o", program, *flags, *flags_of_current_grpc())
         must_run(program)
+        # Each object of the library must fit into a shared library.
+        must_run("g++", "-shared", "-o", program + ".so", "-Wl,--whole-archive", f"{prefix}/lib/libconclave.a",
+                 "-Wl,--no-whole-archive", *flags, *flags_of_current_grpc())
+
+    def check_cmake_version(self, prefix):
+        version = re.search(r"[\d.]+", must_run(runfile("tools/conclave"), "--version"))[0]
+        for wanted, exit_code in ((version, 0), ("99", 1)):
+            project = os.path.join(os.environ["TEST_TMPDIR"], wanted)
+            os.mkdir(project)
+            with open(f"{project}/CMakeLists.txt", "w", encoding="utf-8") as file:
+                file.write(f"project(p NONE)\nfind_package(Conclave {wanted} REQUIRED)\n")
+            result = run("cmake", "-S", project, "-B", project, f"-DCMAKE_PREFIX_PATH={prefix}")
+            self.assertEqual(result.returncode, exit_code, result.stderr)
 
     def test_python_without_a_library(self):
         self.cluster.must("topic", "create", "from-python", "--replicas", 1)

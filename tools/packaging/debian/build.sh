@@ -12,6 +12,11 @@ build_deb() {
   cp -r "$programs" "$source/bin"
   for name in "${program_names[@]}"; do write_man_page "$source/man" 1 "$programs/$name"; done
   write_man_page "$source/man" 8 tools/packaging/debian/conclave-install-node
+  run_bazel build //client/package:conclave-client.tar
+  mkdir "$source/library"
+  tar --extract --touch --no-same-owner --file bazel-bin/client/package/conclave-client.tar --directory "$source/library"
+  cp proto/conclave/v1/*.proto "$source/library/include/conclave/v1"
+  copy_sources "$source" client/examples/project ':!*BUILD.bazel'
   write_completions "$source/share"
   copy_documents "$source/documents"
   copy_licences "$source/documents/licenses"
