@@ -18,6 +18,7 @@ CHANGES = {
     "CreatePartitions": {"topic": "open", "partitions": 5},
     "AlterConfigs": {"resource": "CONFIG_RESOURCE_TOPIC", "name": "open", "set": {"segment.ms": "1h"}},
     "AlterBrokerConfigs": {"set": {"log.level": "debug"}},
+    "AlterLink": {"name": "old", "settings": {"isPaused": True}},
     "DeleteTopics": {"names": ["open"]},
     "UndeleteTopic": {"name": "open"},
     "SendRecord": {"topic": "open", "record": {"value": encoded("forged")}},

@@ -113,6 +113,13 @@ absl::StatusOr<v1::GetLinksResponse> GetLinks(ClusterConnection& cluster,
       [&](LinkAdmin& admin, auto done) { admin.Get(request, std::move(done)); });
 }
 
+absl::StatusOr<v1::AlterLinkResponse> AlterLink(ClusterConnection& cluster,
+                                                const v1::AlterLinkRequest& request) {
+  return cluster.AwaitNew<LinkAdmin, v1::AlterLinkResponse>(
+      LinkAdmin::Options{{}, kReadTimeout, kReadTimeout},
+      [&](LinkAdmin& admin, auto done) { admin.Alter(request, std::move(done)); });
+}
+
 // Creates the user if it does not exist. Only a hash of the password goes to the cluster.
 absl::StatusOr<v1::AlterUsersResponse> SetPassword(ClusterConnection& cluster,
                                                    const v1::console::LoginRequest& login) {
@@ -139,6 +146,7 @@ const std::map<std::string, ApiMethod>& ApiMethods() {
 
       {"GetBucket", From(kRead, &AdminClient::GetBucket)},
       {"GetLinks", From(kRead, &GetLinks)},
+      {"AlterLink", From(kChange, &AlterLink)},
       {"DescribeSettings", From(kRead, &AdminClient::DescribeSettings)},
       {"AlterBrokerConfigs", From(kChange, &AdminClient::AlterBrokerConfigs)},
 
@@ -168,6 +176,7 @@ const std::map<std::string, ApiMethod>& ApiMethods() {
       {"DescribeTransaction", From(kRead, &DescribeTransaction)},
       {"AbortTransaction", From(kChange, &AbortTransaction)},
 
+      {"DescribeQuotas", From(kRead, &AdminClient::DescribeQuotas)},
       {"DescribeUsers", From(kRead, &AdminClient::DescribeUsers)},
       {"SetPassword", From(kChange, &SetPassword)},
       {"AlterUsers", From(kChange, &AdminClient::AlterUsers)},

@@ -3,8 +3,10 @@ import { intervalForSize } from "../data/cluster";
 import type { BucketReport, BucketStatus, BucketTopic } from "../data/messages";
 import { sum } from "../data/series";
 import { Source, useSource } from "../data/source";
+import { isInternal } from "../data/topics";
 import { FindingNotice } from "../overview/overview";
-import { Badge, Card, CommandLine, Empty, Figures, Loaded } from "../parts/basics";
+import { Badge, Card, ChangeButton, CommandLine, Empty, Figures, Loaded } from "../parts/basics";
+import { Dialog } from "../parts/dialog";
 import { Column, numberColumn, Table } from "../parts/table";
 import { View } from "../parts/view";
 import { command } from "../text/command";
@@ -14,6 +16,25 @@ const status = new Source(() => call<BucketStatus>("GetBucket"), intervalForSize
 
 const USES = { NONE: "No backup", TIERED: "Tiered", BACKUP: "Backup", DRAINING: "Draining" };
 
+function BackupDialog({ topic, close }: { topic: string; close: () => void }) {
+  async function submit() {
+    const set = { "remote.storage.enable": "true" };
+    await call("AlterConfigs", { resource: "CONFIG_RESOURCE_TOPIC", name: topic, set });
+    return `The brokers now upload the records of ${topic}.`;
+  }
+  return (
+    <Dialog
+      title={`Back up ${topic}`}
+      action="Start backup"
+      close={close}
+      submit={submit}
+      command={command("topic alter", [topic], { set: "remote.storage.enable=true" })}
+    >
+      <p>The brokers will upload the existing and all new records of the topic to the bucket.</p>
+    </Dialog>
+  );
+}
+
 const columns: Column<BucketTopic>[] = [
   { title: "Topic", order: (row) => row.name, cell: (row) => <span className="name">{row.name}</span> },
   {
@@ -21,7 +42,22 @@ const columns: Column<BucketTopic>[] = [
     order: (row) => row.use,
     cell: ({ use }) => <Badge tone={use === "TIERED" || use === "BACKUP" ? "good" : "warning"}>{USES[use]}</Badge>,
   },
-  numberColumn("Size", (row) => row.bytes, size),
+  numberColumn("Size in the bucket", (row) => (row.use === "NONE" ? undefined : row.bytes), size),
+  {
+    title: "",
+    isNumber: true,
+    cell: ({ name, use }) =>
+      (use === "NONE" || use === "DRAINING") &&
+      !isInternal(name) && (
+        <ChangeButton
+          look="btn-plain btn-sm"
+          label={`Back up ${name}`}
+          dialog={(close) => <BackupDialog topic={name} close={close} />}
+        >
+          Back up
+        </ChangeButton>
+      ),
+  },
 ];
 
 function Totals({ topics, brokers }: BucketStatus) {

@@ -3,7 +3,8 @@ import { intervalForSize } from "../data/cluster";
 import type { LinkedGroup, LinkedTopic, LinkProgress, LinkStatus } from "../data/messages";
 import { Source, useSource } from "../data/source";
 import { FindingNotice } from "../overview/overview";
-import { Badge, Card, CommandLine, Empty, Figures, Loaded, Meter, Notice, Tone } from "../parts/basics";
+import { Badge, Card, ChangeButton, CommandLine, Empty, Figures, Loaded, Meter, Notice, Tone } from "../parts/basics";
+import { Dialog } from "../parts/dialog";
 import { Link, topicUrl } from "../parts/router";
 import { Column, numberColumn, Table } from "../parts/table";
 import { View } from "../parts/view";
@@ -72,7 +73,37 @@ function Problems({ link, topics, sync, findings }: LinkStatus) {
       {problems.slice(0, MAX_PROBLEMS).map(([text, subject]) => (
         <div key={text}>{visibleText(subject + sentence(text))}</div>
       ))}
+      {topics.some(({ state }) => state === "STOPPED") ? (
+        <CommandLine title="Lets the stopped partitions continue" text={command("link repair", [link.name])} />
+      ) : (
+        <CommandLine title="Shows the details" text={command("link describe", [link.name], { partitions: true })} />
+      )}
     </Notice>
+  );
+}
+
+function PauseButton({ link }: Pick<LinkStatus, "link">) {
+  const pauses = !link.settings?.isPaused;
+  const verb = pauses ? "Pause" : "Resume";
+  async function submit() {
+    await call("AlterLink", { name: link.name, settings: { isPaused: pauses } });
+    return `The link ${link.name} ${pauses ? "is paused" : "copies again"}.`;
+  }
+  const dialog = (close: () => void) => (
+    <Dialog
+      title={`${verb} the link ${link.name}`}
+      action={`${verb} link`}
+      close={close}
+      submit={submit}
+      command={command(`link ${verb.toLowerCase()}`, [link.name])}
+    >
+      <p>A paused link copies nothing. It misses the records that the source deletes meanwhile.</p>
+    </Dialog>
+  );
+  return (
+    <ChangeButton look="btn-plain btn-sm" label={`${verb} ${link.name}`} dialog={dialog}>
+      {verb}
+    </ChangeButton>
   );
 }
 
@@ -85,7 +116,10 @@ function LinkCards(data: LinkStatus) {
         <FindingNotice key={index} finding={finding} />
       ))}
       <Problems {...data} />
-      <Card title={<span className="name">{`${link.name} from ${link.bootstrap.join(", ")}`}</span>}>
+      <Card
+        title={<span className="name">{`${link.name} from ${link.bootstrap.join(", ")}`}</span>}
+        actions={!link.isFinished && <PauseButton link={link} />}
+      >
         <Figures
           figures={[
             ["Lag in offsets", number(progress?.lag)],

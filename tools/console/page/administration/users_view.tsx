@@ -10,6 +10,7 @@ import { View } from "../parts/view";
 import { visible } from "../text/bytes";
 import { command } from "../text/command";
 import { RolesDialog } from "./roles_dialog";
+import { UserQuotas } from "./user_quotas";
 
 export type ItemErrors = { errors: ItemError[] };
 const listUsers = () => call<{ users: User[] }>("DescribeUsers");
@@ -19,7 +20,8 @@ export function WithoutLoginsNotice() {
   if (useContext(SessionContext).hasLogins) return null;
   return (
     <Notice tone="accent" title="This console reaches the cluster without TLS and without a login.">
-      Users and ACLs take effect only in a secured cluster. To try one, run: conclave cluster start --secure
+      Users and ACLs take effect only in a secured cluster. To try one, run:{" "}
+      <code className="inline">conclave cluster start --secure --dir secured</code>
     </Notice>
   );
 }
@@ -132,6 +134,7 @@ const columns: Column<User>[] = [
       </>
     ),
   },
+  { title: "Quota", cell: (user) => <UserQuotas user={user.name} /> },
   {
     title: "Permissions",
     cell: (user) => <Link href={withQuery("/acls", { filter: `User:${user.name}` })}>Show ACLs</Link>,

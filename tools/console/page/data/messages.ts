@@ -66,7 +66,20 @@ export interface TopicUsage {
 export type TopicUsages = { topics: TopicUsage[]; countedBrokers: number[] };
 
 export type Setting = { key: string; value: string; origin: string; defaultValue: string; documentation: string };
-export type TopicSettings = { name: string; error?: ItemError; configs: Setting[]; configsError?: ItemError };
+export interface TopicSettings {
+  name: string;
+  error?: ItemError;
+  configs: Setting[];
+  configsError?: ItemError;
+  sourceClusterId?: string;
+}
+
+export interface Quota {
+  entity: { user?: string; clientId?: string };
+  produceBytesPerSecond: Int64;
+  fetchBytesPerSecond: Int64;
+  requestsPerSecond: Int64;
+}
 
 export interface GroupSummary {
   name: string;
@@ -243,7 +256,7 @@ export interface LinkedTopic {
 }
 export type LinkedGroup = { name: string; hasMembersAtSource: boolean; hasMoved: boolean; differingPartitions: number };
 export interface LinkStatus {
-  link: { name: string; bootstrap: string[]; isFinished: boolean };
+  link: { name: string; bootstrap: string[]; isFinished: boolean; settings?: { isPaused?: boolean } };
   topics: LinkedTopic[];
   progress?: LinkProgress;
   sync?: { problem: string; omissions: string[]; groups: LinkedGroup[] };

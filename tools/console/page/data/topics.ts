@@ -60,4 +60,7 @@ export const isCompacted = (topic?: TopicSettings) =>
 export const isProtected = (topic?: TopicSettings) =>
   topic?.configs.some((setting) => setting.key === "deletion.protection" && setting.value === "true") ?? false;
 
+/** Returns true if a link fills the topic, so that it refuses the records of producers. */
+export const isCopy = (topic?: TopicSettings) => topic?.sourceClusterId !== undefined;
+
 export const isInternal = (topic: string) => topic.startsWith("__");

@@ -1,6 +1,6 @@
 import { call } from "../data/api";
 import { Source, useSource } from "../data/source";
-import { Badge, Card, ChangeButton, Empty, Loaded, Notice } from "../parts/basics";
+import { Badge, Card, ChangeButton, Check, Empty, Loaded, Notice } from "../parts/basics";
 import { Link, useParameter } from "../parts/router";
 import { Column, Table, useFilter } from "../parts/table";
 import { View } from "../parts/view";
@@ -83,9 +83,11 @@ function columnsFor(broker?: number): Column<ClusterSetting>[] {
   ];
 }
 
-function Sections({ data, matches, broker }: { data: Described; matches: (key: string) => boolean; broker?: number }) {
+type SectionsProps = { data: Described; isShown: (setting: ClusterSetting) => boolean; broker?: number };
+
+function Sections({ data, isShown, broker }: SectionsProps) {
   const shown = settingsOfBroker(data.settings, broker)
-    .filter(({ key }) => matches(key))
+    .filter(isShown)
     .sort((a, b) => Number(isChanged(b)) - Number(isChanged(a)));
   return (
     <>
@@ -94,7 +96,7 @@ function Sections({ data, matches, broker }: { data: Described; matches: (key: s
           The settings in the files of {data.silentNodes.join(", ")} are missing.
         </Notice>
       )}
-      {shown.length === 0 && <Empty icon="search" title="No setting has such a name" />}
+      {shown.length === 0 && <Empty icon="search" title="No setting matches the filter" />}
       {SECTIONS.map(
         ([title, belongs]) =>
           shown.some(belongs) && (
@@ -109,17 +111,24 @@ function Sections({ data, matches, broker }: { data: Described; matches: (key: s
 
 export function SettingsView() {
   const [filter, matches] = useFilter("Filter settings");
+  const [changed, setChanged] = useParameter("changed");
+  const isShown = (setting: ClusterSetting) => matches(setting.key) && (!changed || isChanged(setting));
   const [id] = useParameter("broker");
   const broker = /^\d+$/.test(id) ? Number(id) : undefined;
   return (
     <View
       title={broker === undefined ? "Settings" : `Settings of broker ${broker}`}
       badge={broker !== undefined && <Link href="/settings">Show all nodes</Link>}
-      command={command("config list", [], { broker })}
+      command={command("config list", [], { broker, all: !changed })}
     >
-      <div>{filter}</div>
+      <div className="actions">
+        {filter}
+        <Check checked={!!changed} set={(checked) => setChanged(checked ? "1" : "")}>
+          Only changed settings
+        </Check>
+      </div>
       <Loaded reading={useSource(described)}>
-        {(data) => <Sections data={data} matches={matches} broker={broker} />}
+        {(data) => <Sections data={data} isShown={isShown} broker={broker} />}
       </Loaded>
     </View>
   );

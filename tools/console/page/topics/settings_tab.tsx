@@ -1,7 +1,8 @@
 import { ApiError, hasFailed } from "../data/api";
 import type { Setting, TopicSettings } from "../data/messages";
 import { ownSettings } from "../data/topics";
-import { Badge, Card, ChangeButton, ErrorNotice } from "../parts/basics";
+import { Badge, Card, ChangeButton, Check, ErrorNotice } from "../parts/basics";
+import { useParameter } from "../parts/router";
 import { Column, Table } from "../parts/table";
 import { compareNames, counted } from "../text/format";
 import { settingText } from "./setting_text";
@@ -11,6 +12,7 @@ import { SettingDialog } from "./topic_dialogs";
 const isCommon = (setting: Setting) => /^(retention|cleanup)\./.test(setting.key);
 
 export function SettingsTab({ topic }: { topic: TopicSettings }) {
+  const [changed, setChanged] = useParameter("changed");
   const error = [topic.configsError, topic.error].find(hasFailed);
   if (error && topic.configs.length === 0) return <ErrorNotice error={new ApiError(error.code, error.message)} />;
   const own = ownSettings(topic);
@@ -57,11 +59,19 @@ export function SettingsTab({ topic }: { topic: TopicSettings }) {
     },
   ];
   const summary = own.length === 0 ? "The topic uses only defaults." : `${counted(own.length, "setting")} changed`;
+  const actions = (
+    <span className="actions">
+      <span className="muted">{summary}</span>
+      <Check checked={!!changed} set={(checked) => setChanged(checked ? "1" : "")}>
+        Only changed settings
+      </Check>
+    </span>
+  );
   return (
-    <Card title="Settings" actions={<span className="muted">{summary}</span>}>
+    <Card title="Settings" actions={actions}>
       <Table
         isStacked
-        rows={[...topic.configs].sort((a, b) => rank(a) - rank(b) || compareNames(a.key, b.key))}
+        rows={[...(changed ? own : topic.configs)].sort((a, b) => rank(a) - rank(b) || compareNames(a.key, b.key))}
         columns={columns}
         keyOf={(setting) => setting.key}
       />

@@ -2,9 +2,9 @@ import { useContext, useMemo, useState } from "react";
 import { placement } from "../data/cluster";
 import type { Move, Topic } from "../data/messages";
 import { useSource } from "../data/source";
-import { isCompacted, isInternal, isProtected, settingsSource, usageSource } from "../data/topics";
+import { isCompacted, isCopy, isInternal, isProtected, settingsSource, usageSource } from "../data/topics";
 import { GroupsOfTopic } from "../groups/groups_view";
-import { ChangeButton, Empty, Figures, Loaded, SessionContext } from "../parts/basics";
+import { ChangeButton, Empty, Figures, Loaded, Notice, SessionContext } from "../parts/basics";
 import { Link, topicUrl, useUrl } from "../parts/router";
 import { View } from "../parts/view";
 import { consumeCommand, queryOf } from "../records/query";
@@ -33,6 +33,7 @@ function ExistingTopic({ topic, moves, tab }: { topic: Topic; moves: Move[]; tab
   const query = queryOf(useUrl().searchParams);
   const { schemaRegistry } = useContext(SessionContext);
   const [sentRecords, setSentRecords] = useState(0);
+  const isReadOnly = isCopy(settings.data?.get(name));
   const actions = !isInternal(name) && (
     <>
       <ChangeButton
@@ -43,13 +44,15 @@ function ExistingTopic({ topic, moves, tab }: { topic: Topic; moves: Move[]; tab
       >
         Delete topic
       </ChangeButton>
-      <ChangeButton
-        look="btn-primary"
-        icon="send"
-        dialog={(close) => <SendDialog topic={topic} close={close} onSent={() => setSentRecords(sentRecords + 1)} />}
-      >
-        Send record
-      </ChangeButton>
+      {!isReadOnly && (
+        <ChangeButton
+          look="btn-primary"
+          icon="send"
+          dialog={(close) => <SendDialog topic={topic} close={close} onSent={() => setSentRecords(sentRecords + 1)} />}
+        >
+          Send record
+        </ChangeButton>
+      )}
     </>
   );
   const commandOfTab =
@@ -66,6 +69,11 @@ function ExistingTopic({ topic, moves, tab }: { topic: Topic; moves: Move[]; tab
       actions={actions}
       command={commandOfTab}
     >
+      {isReadOnly && (
+        <Notice tone="neutral" title="This topic is a read-only copy.">
+          A <Link href="/links">link</Link> fills it from another cluster. Producers can write to it after its promotion.
+        </Notice>
+      )}
       <Figures
         figures={[
           ["Records", recordCountText(usage, topic.partitions.length, isCompacted(settings.data?.get(name)))],

@@ -2,8 +2,8 @@ import { useMemo } from "react";
 import { placement } from "../data/cluster";
 import type { Placement, Topic } from "../data/messages";
 import { useSource } from "../data/source";
-import { allTopicUsage, isCompacted, isInternal, ownSettings, settingsSource } from "../data/topics";
-import { Card, ChangeButton, Check, Empty, Loaded } from "../parts/basics";
+import { allTopicUsage, isCompacted, isCopy, isInternal, ownSettings, settingsSource } from "../data/topics";
+import { Badge, Card, ChangeButton, Check, Empty, Loaded } from "../parts/basics";
 import { Link, topicUrl, useParameter } from "../parts/router";
 import { Column, numberColumn, PagedTable, useFilter, usePages } from "../parts/table";
 import { View } from "../parts/view";
@@ -35,7 +35,12 @@ function TopicTable({ topics, moves }: { topics: Topic[]; moves: Placement["move
     {
       title: "Health",
       order: severity,
-      cell: (topic) => <HealthBadge partitions={topic.partitions} moves={movesOf(topic)} />,
+      cell: (topic) => (
+        <>
+          <HealthBadge partitions={topic.partitions} moves={movesOf(topic)} />{" "}
+          {isCopy(settings?.get(topic.name)) && <Badge tone="neutral">Read-only copy</Badge>}
+        </>
+      ),
     },
     numberColumn("Partitions", (topic) => topic.partitions.length, number, true),
     {
