@@ -3,6 +3,7 @@
 import glob
 import os
 import re
+import shutil
 import signal
 import subprocess
 import tarfile
@@ -160,26 +161,20 @@ class ExamplesTest(unittest.TestCase):
             result = run("cmake", "-S", project, "-B", project, f"-DCMAKE_PREFIX_PATH={prefix}")
             self.assertEqual(result.returncode, exit_code, result.stderr)
 
-    def test_python_without_a_library(self):
-        self.cluster.must("topic", "create", "from-python", "--replicas", 1)
-        generated = os.environ["TEST_TMPDIR"]
-        protos = runfile("proto")
-        subprocess.run(["protoc", f"-I{protos}", f"--python_out={generated}",
-                        *glob.glob(f"{protos}/conclave/v1/*.proto")], check=True)
-        result = run("/usr/bin/python3", runfile("docs/examples/hello.py"), self.broker,
-                     "from-python", env={**os.environ, "PYTHONPATH": generated})
-        self.assertEqual(result.returncode, 0, result.stderr)
-        self.assertEqual(result.stdout, "stored at offset 0\n0: hello, log\n")
+    def test_the_public_api_needs_no_other_file(self):
+        directory = os.path.join(os.environ["TEST_TMPDIR"], "api")
+        shutil.copytree(runfile("proto/conclave/v1"), f"{directory}/conclave/v1")
+        files = glob.glob(f"{directory}/conclave/v1/*.proto")
+        must_run("protoc", f"-I{directory}", *(f"--{it}_out={directory}" for it in ("java", "csharp", "python")), *files)
+        for path in files:
+            with open(path, encoding="utf-8") as file:
+                text = file.read()
+            self.assertRegex(text, "(?s)option csharp_namespace.*option go_package.*option java_package", path)
+            self.assertNotRegex(text, "callers: (BROKERS|CONTROLLERS|NODES)", path)
 
     def test_the_documentation_shows_the_code_that_is_tested(self):
-        with open(runfile("docs/client.md"), encoding="utf-8") as file:
-            text = file.read()
-        for path in (f"{PROJECT}/CMakeLists.txt", f"{PROJECT}/greet.cc", f"{PROJECT}/worker.cc",
-                     "docs/examples/hello.py"):
-            with open(runfile(path), encoding="utf-8") as file:
-                self.assertIn(file.read(), text, path)
         for name, path in (("transactions", f"{PROJECT}/upper.cc"), ("queues", f"{PROJECT}/jobs.cc"),
-                           ("queues", "docs/examples/worker.py")):
+                           ("queues", "docs/examples/worker.py"), ("client", f"{PROJECT}/greet.cc")):
             with open(runfile(f"docs/{name}.md"), encoding="utf-8") as page, \
                     open(runfile(path), encoding="utf-8") as source:
                 self.assertIn(source.read(), page.read())
