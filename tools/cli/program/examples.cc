@@ -42,8 +42,8 @@ constexpr const char* kExamples[] = {
     "cluster prepare prod --controllers m1,m2,m3 --brokers m1,m2,m3",
     "cluster upgrade --dry-run",
     "cluster bundle --file bundle.tar.gz",
-    "cluster rolling-restart \\\n    --command 'ssh $CONCLAVE_NODE_HOST sudo systemctl restart "
-    "conclave-$CONCLAVE_NODE_ROLE'",
+    ("cluster rolling-restart \\\n    --command 'ssh $CONCLAVE_NODE_HOST sudo systemctl restart "
+     "conclave-$CONCLAVE_NODE_ROLE'"),
     "cluster start",
     "cluster start --dir secured --secure --kafka-port 19092",
     "cluster add-broker",
