@@ -19,6 +19,7 @@
 #include "common/data/metadata/partition.h"
 #include "common/data/record/transaction_marker.h"
 #include "common/network/rpc/peer_methods.h"
+#include "common/network/rpc/transaction_methods.h"
 #include "conclave/internal/transaction_peer.pb.h"
 
 namespace conclave::broker {
@@ -294,9 +295,9 @@ void TransactionService::AddMethods(MethodTable& table) {
   AddCall(table, methods::kInitTransactions);
   table.Unary(methods::kEndTransaction, executor, std::bind_front(&TransactionService::End, this));
   AddCall(table, methods::kAbortTransaction);
-  AddCall(table, methods::kVerifyTransaction);
-  AddCall(table, methods::kFindTransaction);
-  AddCall(table, methods::kAbortAtCoordinator);
+  AddCall(table, peer_methods::kVerifyTransaction);
+  AddCall(table, peer_methods::kFindTransaction);
+  AddCall(table, peer_methods::kAbortAtCoordinator);
 }
 
 }  // namespace conclave::broker
