@@ -122,6 +122,12 @@ class KafkaClientsTest(KafkaCase):
         self.assertEqual(
             self.cluster.must("consume", "shared", "--group", "team", "--exit-at-end"), "later\n")
 
+    def test_the_command_recognizes_a_kafka_port(self):
+        for command in (("topic", "list"), ("consume", "t")):
+            result = self.cluster.cli(*command, "--bootstrap", self.cluster.node("broker-1")["kafka"])
+            self.assertEqual(result.returncode, 2, result.stderr)
+            self.assertIn("looks like a port for Kafka clients", result.stderr)
+
     def test_the_log_names_clients_of_other_protocols(self):
         node = self.cluster.node("broker-1")
         for address, first_bytes, expected in (

@@ -46,6 +46,7 @@ void AddExportCommand(Command& app, const Globals& globals, Run& run) {
       "export", "Print the topics, settings, quotas, roles and ACLs as one TOML file for 'apply'");
   auto only = std::make_shared<std::vector<std::string>>();
   command->AddOption("--only", *only, "Print only these sections, separated by commas")
+      ->ValueName("SECTIONS")
       ->OneValuePerUse()
       ->SplitAt(',')
       ->Check(OneOf(SectionKeys()));

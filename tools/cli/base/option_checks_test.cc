@@ -18,7 +18,7 @@ std::string Parse(const ValueCheck& check, const std::vector<std::string>& texts
   app.add_option("--x", values)
       ->allow_extra_args(false)
       ->check(CLI::Validator([&check](std::string& text) { return check.check(text); },
-                             check.description));
+                             check.value_name));
   std::vector<std::string> arguments;
   for (auto text = texts.rbegin(); text != texts.rend(); ++text) {
     arguments.push_back(*text);

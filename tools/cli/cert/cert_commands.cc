@@ -145,6 +145,7 @@ class CertCommands {
         ->AddOption("--replaces", arguments_->previous,
                     "Directory or ca.crt of the cluster's present authority, whose certificates "
                     "the new one may renew")
+        ->ValueName("DIR")
         ->Suggest(Suggestion::kFiles);
     AddLifetime(kAuthorityLifetime);
   }
@@ -212,6 +213,7 @@ class CertCommands {
         ->AddOption(
             "--authority", arguments_->authorities,
             "Directory or PEM file of an authority (repeatable). All others are no longer trusted")
+        ->ValueName("DIR")
         ->OneValuePerUse()
         ->Suggest(Suggestion::kFiles)
         ->Required();
@@ -273,6 +275,7 @@ class CertCommands {
   void AddSigningAuthority() {
     command_
         ->AddOption("--authority", arguments_->authority, "Directory of the authority that signs")
+        ->ValueName("DIR")
         ->Check(NotEmpty())
         ->Suggest(Suggestion::kFiles)
         ->Required();

@@ -115,6 +115,7 @@ void AddClientOptions(Command& command, ClientArguments& arguments) {
     filter->Check(NotEmpty())->Check(Utf8Text());
   }
   command.AddOption("--sort", arguments.sort, "Show the highest of these rates first")
+      ->ValueName("RATE")
       ->Check(OneOf(ClientReport::SortNames()))
       ->ShowDefault();
   command

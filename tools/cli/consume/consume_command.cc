@@ -206,6 +206,7 @@ void AddFilterOptions(Command& consume, Given& given) {
       .AddOption("--contains", given.contains,
                  "Print only records with this text in their key, their value or the value of a "
                  "header. The case of ASCII letters is ignored")
+      ->ValueName("TEXT")
       ->Check(NotEmpty());
   consume
       .AddOption("--header", given.headers,

@@ -15,7 +15,7 @@ constexpr const char* kExamples[] = {
     "topic delete orders",
     "topic undelete orders",
     "topic elect-leader orders --preferred",
-    "topic reassign orders --replication-factor 3 --dry-run",
+    "topic reassign orders --replicas 3 --dry-run",
     "topic delete-records orders --partition 0 --before 1000",
     "produce orders --file orders.txt",
     "produce orders --key-separator : < keys-and-values.txt",

@@ -122,7 +122,7 @@ TEST(ProgramTest, OldSpellingsAndThoseOfKafkaWork) {
                                  "storage format --data-dir d --like e",
                                  "top --count 1",
                                  "group redrive g",
-                                 "topic create t --replicas 1 --validate-only",
+                                 "topic create t --replication-factor 1 --validate-only",
                                  "offsets set g t --to beginning",
                                  "offsets reset g t --to latest",
                                  "topic delete-records t --partition 0 --before end",

@@ -244,8 +244,10 @@ void AddQueueCreateCommand(Command& queue, const Globals& globals, Run& run) {
   command->AddOption("name", arguments->name, "Name of the queue")->Required()->Check(GroupName());
   Option* topic =
       command->AddOption("--topic", arguments->topic, "Take the jobs from this existing topic");
-  Option* dead = command->AddOption("--dead-letters", arguments->dead_letters,
-                                    "Write the dead letters to this existing topic");
+  Option* dead = command
+                     ->AddOption("--dead-letters", arguments->dead_letters,
+                                 "Write the dead letters to this existing topic")
+                     ->ValueName("TOPIC");
   for (Option* option : {topic, dead})
     option->Check(NotEmpty())->Check(Utf8Text())->Suggest(Suggestion::kTopics);
   command
@@ -254,7 +256,7 @@ void AddQueueCreateCommand(Command& queue, const Globals& globals, Run& run) {
       ->Check(Range(1, INT32_MAX))
       ->Excludes(topic);
   command
-      ->AddOption("--replication-factor,--replicas", arguments->replicas,
+      ->AddOption("--replicas,--replication-factor", arguments->replicas,
                   "Number of replicas of new topics (default: that of the cluster)")
       ->Check(Range(1, INT16_MAX));
   command

@@ -74,6 +74,7 @@ void AddDeadLettersCommand(Command& queue, const Globals& globals, Run& run) {
       ->Suggest(Suggestion::kGroups);
   command
       ->AddOption("--error", options->error, "List only the letters whose error contains this text")
+      ->ValueName("TEXT")
       ->Check(NotEmpty());
   command->AddOption("--limit", *limit, "Number of letters to list, the oldest first")
       ->Check(Range(1, 100'000))

@@ -286,6 +286,7 @@ void AddRecoveryCommands(Command& quorum, const Globals& globals, Run& run) {
       ->AddOption("--from-broker", recovery->brokers,
                   "A data directory of a broker, which may be running (repeatable). A copy of its "
                   "meta.properties and snapshots/ is enough")
+      ->ValueName("DIR")
       ->Suggest(Suggestion::kFiles);
   recover
       ->AddOption("--broker-disks", recovery->broker_disks,

@@ -97,6 +97,7 @@ void AddRedriveCommand(Command& group, const Globals& globals, Run& run) {
       ->AddOption("--to", options->destinations,
                   "Topic to which records may be sent back (repeatable; default: the topic with "
                   "the name of the queue)")
+      ->ValueName("TOPIC")
       ->Check(Utf8Text())
       ->Suggest(Suggestion::kTopics);
   command
@@ -106,12 +107,14 @@ void AddRedriveCommand(Command& group, const Globals& globals, Run& run) {
       ->Check(NotEmpty());
   command
       ->AddOption("--error", options->error, "Send only the letters whose error contains this text")
+      ->ValueName("TEXT")
       ->Check(NotEmpty());
   command->AddFlag("--dry-run", options->dry_run,
                    "Check and count the dead letters without changing anything");
   command
       ->AddOption("--from", options->topic,
                   "Topic with the dead letters (default: the one in the group's settings)")
+      ->ValueName("TOPIC")
       ->Check(Utf8Text())
       ->Suggest(Suggestion::kTopics);
   command

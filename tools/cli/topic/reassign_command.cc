@@ -156,7 +156,7 @@ void AddReassignCommand(Command& topic, const Globals& globals, Run& run) {
       ->Check(WholeNumber(0))
       ->Excludes(all);
   reassign
-      ->AddOption("--replication-factor,--replicas", arguments->replicas,
+      ->AddOption("--replicas,--replication-factor", arguments->replicas,
                   "Number of replicas per partition (default: unchanged)")
       ->Check(Range(1, INT32_MAX));
   Option* without =
@@ -165,6 +165,7 @@ void AddReassignCommand(Command& topic, const Globals& globals, Run& run) {
               "--without", arguments->without,
               "Move all replicas from these brokers to others (comma-separated). The balancer may "
               "refill them; to remove a broker, use 'conclave broker decommission'")
+          ->ValueName("BROKERS")
           ->SplitAt(',')
           ->OneValuePerUse()
           ->Check(WholeNumber(0));
@@ -173,6 +174,7 @@ void AddReassignCommand(Command& topic, const Globals& globals, Run& run) {
           "--to", arguments->to,
           "Place the replicas on exactly these brokers, the preferred leader first "
           "(comma-separated). If these are fewer than now, confirm their number with --replicas")
+      ->ValueName("BROKERS")
       ->SplitAt(',')
       ->OneValuePerUse()
       ->Check(WholeNumber(0))

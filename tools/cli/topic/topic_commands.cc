@@ -173,7 +173,7 @@ void AddTopicCommands(Command& app, const Globals& globals, Run& run) {
       "--partitions", arguments->partitions,
       "Number of partitions per topic (default: the cluster's num.partitions, or 1)");
   Option* replicas = create->AddOption(
-      "--replication-factor,--replicas", arguments->replication_factor,
+      "--replicas,--replication-factor", arguments->replication_factor,
       "Number of replicas per partition (default: the cluster's default.replication.factor; "
       "otherwise 3, or the number of registered brokers if that is smaller)");
   create
