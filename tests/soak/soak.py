@@ -1,6 +1,7 @@
 """Runs the cluster, the workloads, the faults and the checks of one soak."""
 
 import itertools
+import contextlib
 import json
 import random
 import subprocess
@@ -25,6 +26,8 @@ from machines.system import CommandFailed
 from rounds import Rounds
 
 _EPISODES_AT_ONCE = 3
+
+_SHORT_DEMOTIONS = "broker.demotion.recovery.ms=10s"
 
 
 class Soak:
@@ -136,10 +139,17 @@ class Soak:
                 it["id"] for it in self.ask("broker", "list", cluster=cluster)["brokers"] if it["state"] == "active"},
             "the new brokers are active", interval=1)
 
+    @contextlib.contextmanager
+    def default_recovery_time(self):
+        """Lets demotions last as long as for users. Otherwise the soak ends them sooner, to save time."""
+        self.repeat("config", "unset", "broker.demotion.recovery.ms")
+        yield
+        self.repeat("config", "set", _SHORT_DEMOTIONS)
+
     def use_new_features(self):
         """Switches on what the version of the cluster supports."""
         if self.cluster.supports_demotion():
-            self.repeat("config", "set", "broker.demotion.recovery.ms=10s", f"log.flush.policy={self.flush_policy}")
+            self.repeat("config", "set", _SHORT_DEMOTIONS, f"log.flush.policy={self.flush_policy}")
         if self.cluster.supports_bucket():
             self.repeat("bucket", "set", self.cluster.store.url)
             self.repeat("config", "set", "bucket.upload.interval.ms=10s")
