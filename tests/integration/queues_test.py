@@ -331,6 +331,13 @@ class QueuesTest(unittest.TestCase):
         self.must("consume", self.name, "--group", self.name, "--from-beginning", "--count", 1)
         self.assert_fails(self.consume(), "cannot join share group")
 
+    def test_a_worker_needs_only_the_name_of_an_existing_queue(self):
+        self.cluster.must("topic", "create", "letters")
+        self.cluster.must("queue", "create", "post", "--topic", "letters")
+        self.cluster.must("produce", "letters", stdin="hello\n")
+        self.assertIn("there is no queue", self.cluster.cli("queue", "work", "psot", "--exec", "cat").stderr)
+        self.assertEqual(self.cluster.must("queue", "work", "post", "--exec", "cat", "--count", 1), "hello")
+
     # --- Python
 
     def test_the_example_of_the_documentation(self):

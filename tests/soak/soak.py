@@ -1,7 +1,7 @@
 """Runs the cluster, the workloads, the faults and the checks of one soak."""
 
-import itertools
 import contextlib
+import itertools
 import json
 import random
 import subprocess

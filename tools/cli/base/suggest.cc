@@ -62,6 +62,12 @@ std::string NearestCommand(const std::string& word, const std::vector<std::strin
                                                                   : Nearest(word, known);
 }
 
+// Also finds an option that begins with the word, such as --password-file for --password.
+std::string NearestOption(const std::string& word, const std::vector<std::string>& known) {
+  const std::string nearest = Nearest(word, known);
+  return nearest.empty() ? SimilarName(word, known) : nearest;
+}
+
 std::string DidYouMean(const std::string& nearest) {
   return nearest.empty() ? "" : absl::StrCat("; did you mean '", nearest, "'?");
 }
@@ -100,7 +106,7 @@ std::string ExplainUnknown(const CLI::App& app, const std::vector<std::string>& 
       const CLI::Option* option = FindOption(at, word.substr(0, equals));
       if (option == nullptr && word.rfind("--", 0) == 0) {
         return absl::StrCat(FullName(at), " has no option ", word.substr(0, equals),
-                            DidYouMean(Nearest(word.substr(0, equals), OptionNames(at))));
+                            DidYouMean(NearestOption(word.substr(0, equals), OptionNames(at))));
       }
       // Skips the value of the option.
       if (option != nullptr && option->get_items_expected_max() > 0 &&

@@ -78,6 +78,13 @@ absl::Status CheckComplete(AdminSession& session) {
                    "'conclave bucket status'");
 }
 
+// A success for the other topics must not look like a complete backup.
+std::string AskForTopicsWithoutBackup(AdminSession& session) {
+  const auto status = session.Call(&client::AdminClient::GetBucket, v1::GetBucketRequest());
+  return status.ok() ? TopicsWithoutBackupText(*status)
+                     : "'conclave bucket status' names the topics without a backup.\n";
+}
+
 int FlushBucket(const Globals& globals) {
   return WithSession(globals, [&](AdminSession& session) -> int {
     absl::Status result = Flush(globals, session);
@@ -86,10 +93,10 @@ int FlushBucket(const Globals& globals) {
       result = RepeatUntilOk(Duration::Seconds(globals.timeout_seconds),
                              [&session] { return CheckComplete(session); });
     if (!result.ok()) return Report(result);
-    return PrintResult(
-        globals, {{"flushed", true}},
-        "The bucket has the metadata, and the committed records of all tiered and "
-        "compacted topics. 'conclave bucket status' names the topics without a backup.\n");
+    return PrintResult(globals, {{"flushed", true}},
+                       "The bucket has the metadata, and the committed records of all tiered and "
+                       "compacted topics.\n" +
+                           AskForTopicsWithoutBackup(session));
   });
 }
 
@@ -146,7 +153,8 @@ int VerifyBucket(const Globals& globals, bool repairs) {
     if (!all.ok()) return Report(all.status());
     const uint64_t bytes = all->bytes();
     const auto& problems = all->problems();
-    std::string text = absl::StrCat(SizeText(bytes), " of records are correct.\n");
+    std::string text = absl::StrCat(SizeText(bytes), " of records are correct.\n",
+                                    AskForTopicsWithoutBackup(session));
     Json listed = Json::Array();
     for (const std::string& problem : problems) {
       absl::StrAppend(&text, "Cannot read ", Printable(problem), "\n");

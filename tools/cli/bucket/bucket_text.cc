@@ -87,6 +87,15 @@ std::string FindingsText(const v1::GetBucketResponse& status) {
 
 }  // namespace
 
+std::string TopicsWithoutBackupText(const v1::GetBucketResponse& status) {
+  std::map<v1::BucketTopic::Use, std::vector<std::string>> names;
+  for (const v1::BucketTopic& topic : status.topics()) names[topic.use()].push_back(topic.name());
+  return ListLine("Draining topics, whose new records have no backup",
+                  names[v1::BucketTopic::DRAINING]) +
+         ListLine("Topics without a backup (set remote.storage.enable=true)",
+                  names[v1::BucketTopic::NONE]);
+}
+
 std::string BucketStatusText(const v1::GetBucketResponse& status) {
   if (!status.has_bucket())
     return "The cluster has no bucket, and so no backup. See 'conclave bucket set --help'.\n" +
@@ -112,11 +121,7 @@ std::string BucketStatusText(const v1::GetBucketResponse& status) {
       "Requests: ", CountsText(sums.requests), "\nFailed requests: ", CountsText(sums.errors),
       "\n\n", ListLine("Tiered topics", topics[v1::BucketTopic::TIERED]),
       ListLine("Compacted topics with a backup", topics[v1::BucketTopic::BACKUP]),
-      ListLine("Draining topics, whose new records have no backup",
-               topics[v1::BucketTopic::DRAINING]),
-      ListLine("Topics without a backup (set remote.storage.enable=true)",
-               topics[v1::BucketTopic::NONE]),
-      FindingsText(status));
+      TopicsWithoutBackupText(status), FindingsText(status));
 }
 
 Json BucketStatusJson(const v1::GetBucketResponse& status) {

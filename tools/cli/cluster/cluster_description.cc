@@ -112,7 +112,8 @@ void PrintAccess(const LocalCluster& cluster) {
                 << " (also the settings for librdkafka and confluent-kafka)\n";
     }
     std::cout << "\nThe user " << security.kAdminUser << " may do everything. Its password is in "
-              << security.password_file()
+              << security.password_file() << "\nClients must trust the authority in "
+              << security.ca_file()
               << "\n\nexport CONCLAVE_CLIENT_CONFIG=" << security.client_config_file();
   }
   std::cout << "\nexport CONCLAVE_BOOTSTRAP=" << cluster.Bootstrap() << std::endl;

@@ -175,8 +175,12 @@ int Start(const Globals& globals, const StartOptions& options) {
   }
   if (const int code = StartNodes(fs, globals, *programs, *cluster); code != kDone) return code;
   if (const int code = options.bucket.empty() ? kDone : UseBucket(globals, options, *cluster);
-      code != kDone)
+      code != kDone) {
+    std::cerr << "conclave: the nodes keep running. Repeat this command, with --restore for a "
+                 "bucket that has a backup, or run 'conclave cluster stop'"
+              << std::endl;
     return code;
+  }
   if (const absl::Status moved = MoveConsole(fs, *cluster, options.console_port); !moved.ok())
     return Report(moved);
   if (!options.no_console) StartConsoleOrWarn(fs, globals, *cluster);

@@ -74,11 +74,13 @@ int List(AdminSession& session, const Globals& globals, const ConfigArguments& a
   if (is_short || arguments.only_changed) report->KeepChanged();
   Print(globals, *report);
   if (is_short)
-    std::cerr << "The other settings have their defaults; --all shows them." << std::endl;
+    std::cerr << "The other settings have their defaults; 'conclave config list --all' shows them."
+              << std::endl;
   return kDone;
 }
 
 int Get(AdminSession& session, const Globals& globals, const ConfigArguments& arguments) {
+  if (arguments.keys.empty()) return List(session, globals, arguments);
   auto report = Describe(session, arguments);
   if (!report.ok()) return Report(report.status());
   report->KeepKeys(arguments.keys);
@@ -243,8 +245,8 @@ void AddConfigCommands(Command& app, const Globals& globals, Run& run) {
   list->AddFlag("--changed", arguments->only_changed, "Leave the defaults out of JSON output, too")
       ->Excludes(all);
   add("describe", "Show some settings, and explain them", Get)
-      ->AddOption("key", arguments->keys, "Names of the settings")
-      ->Required()
+      ->AddOption("key", arguments->keys,
+                  "Names of the settings (default: those that somebody has set)")
       ->Check(Utf8Text());
 
   Command* set = add("set", "Change settings while the cluster runs", Alter);

@@ -278,32 +278,8 @@ void AddShareOptions(Command& consume, JobArguments& jobs, const std::vector<Opt
                       ->Check(GroupName())
                       ->Suggest(Suggestion::kGroups);
   for (const Option* option : excluded) group->Excludes(option);
-  Option* program =
-      consume
-          .AddOption("--exec", jobs.program,
-                     "Run this shell command for each record, instead of printing it. The exit "
-                     "code 0 accepts the "
-                     "record, 65 rejects it, and others release it for a retry. See below")
-          ->Check(NotEmpty())
-          ->ValueName("COMMAND")
-          ->Needs(group);
-  consume
-      .AddOption("--concurrency", jobs.concurrency, "Number of commands that run at the same time")
-      ->Check(Range(1, 1000))
-      ->Needs(program)
-      ->ShowDefault();
-  consume
-      .AddFlag("--stop-on-lost-lock", jobs.stops_on_lost_lock,
-               "Send SIGTERM to a command whose job has lost its lock, because another worker may "
-               "run it")
-      ->Needs(program);
-  consume
-      .AddOption(
-          "--prefetch", jobs.prefetch,
-          "Number of records that the worker asks for in advance, which speeds up short jobs")
-      ->Check(Range(0, 10'000))
-      ->Needs(group)
-      ->ShowDefault();
+  AddWorkerOptions(consume, jobs);
+  for (const char* name : {"--exec", "--prefetch"}) consume.OptionNamed(name)->Needs(group);
 }
 
 JobArguments JobArgumentsOf(const Given& given) {

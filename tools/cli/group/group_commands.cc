@@ -456,6 +456,7 @@ void AddGroupCommands(Command& app, const Globals& globals, Run& run) {
   get->OnParsed(
       [&globals, &run, name] { run = [&globals, name] { return GetOffsets(globals, *name); }; });
   AddSetOffsets(*offsets, globals, run);
+  AddResetOffsets(*group, globals, run);
   AddDeleteOffsets(*offsets, globals, run);
 }
 

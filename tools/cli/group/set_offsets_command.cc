@@ -273,4 +273,30 @@ void AddSetOffsets(Command& offsets, const Globals& globals, Run& run) {
   });
 }
 
+void AddResetOffsets(Command& group, const Globals& globals, Run& run) {
+  struct Given : SetOffsetsArguments {
+    bool to_earliest = false, to_latest = false, executes = false;
+  };
+  auto given = std::make_shared<Given>();
+  Command* command = group.AddCommand(
+      "reset-offsets",
+      "This is Kafka's spelling of 'conclave offsets set', which has more options");
+  command->Hide();
+  command->AddOption("group", given->group, "Name of the group")->Required()->Check(GroupName());
+  command->AddOption("--topic", given->topic, "Name of the topic")->Required()->Check(Utf8Text());
+  const Option* earliest =
+      command->AddFlag("--to-earliest", given->to_earliest, "Read all records again");
+  command->AddFlag("--to-latest", given->to_latest, "Skip all records")->Excludes(earliest);
+  const Option* execute = command->AddFlag("--execute", given->executes, "Set the offsets");
+  command->AddFlag("--dry-run", given->dry_run, "Only show the new offsets")->Excludes(execute);
+  command->OnParsed([&globals, &run, given] {
+    if (given->to_earliest == given->to_latest || given->executes == given->dry_run)
+      throw WrongUsage(
+          "use --to-earliest or --to-latest, and --execute or --dry-run; or see 'conclave offsets "
+          "set'");
+    given->to = given->to_earliest ? kEarliest : kLatest;
+    run = [&globals, given] { return SetOffsets(globals, *given); };
+  });
+}
+
 }  // namespace conclave::tools

@@ -30,6 +30,7 @@ constexpr const char* kExamples[] = {
     "offsets set billing orders --timestamp 2h",
     "offsets delete billing orders",
     "queue create mail --attempts 3",
+    "queue work mail --exec ./send-mail --concurrency 4",
     "queue list",
     "queue describe mail",
     "queue dead-letters mail",

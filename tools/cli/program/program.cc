@@ -121,6 +121,7 @@ void RefuseOptionsWithoutEffect(Command& root) {
       for (const char* option : options) root.CommandNamed(path).Refuse(option);
     }
   };
+  refuse({"--output"}, {"queue work"});
   refuse({"--bootstrap"}, {"cluster start", "cluster restart", "cluster add-broker"});
   refuse({"--bootstrap", "--client-config"},
          {"cluster status", "cluster stop", "cluster kill", "cluster delete", "cluster prepare",

@@ -18,6 +18,7 @@ void AddOtherSpellings(Command& root) {
   // The local 'cluster status' must not answer for a cluster in production.
   root.CommandNamed("cluster health").OtherName("describe");
   root.CommandNamed("offsets set").OtherName("reset");
+  root.CommandNamed("bucket").OtherName("backup");
   for (const CommandDescription& group : root.Describe().commands) {
     if (group.commands.empty()) continue;
     const std::string& name = group.name;

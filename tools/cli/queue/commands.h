@@ -9,6 +9,7 @@ namespace conclave::tools {
 void AddQueueCommands(Command& app, const Globals& globals, Run& run);
 
 void AddQueueCreateCommand(Command& queue, const Globals& globals, Run& run);
+void AddQueueWorkCommand(Command& queue, const Globals& globals, Run& run);
 void AddQueueDeleteCommand(Command& queue, const Globals& globals, Run& run);
 void AddDeadLettersCommand(Command& queue, const Globals& globals, Run& run);
 

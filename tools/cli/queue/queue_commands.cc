@@ -153,6 +153,7 @@ void AddQueueCommands(Command& app, const Globals& globals, Run& run) {
   Command* queue =
       app.AddGroup("queue", "Create, watch and delete job queues, and handle their dead letters");
   AddQueueCreateCommand(*queue, globals, run);
+  AddQueueWorkCommand(*queue, globals, run);
   Command* list = queue->AddCommand("list", "List the queues, which are all share groups");
   list->Footer(
       "DEAD LETTERS: those that were not sent back. Queues that share a topic count each other's "

@@ -12,6 +12,8 @@
 #include "client/blocking/job_runner.h"
 #include "common/base/error/error.h"
 #include "common/base/executor/mutex.h"
+#include "tools/cli/base/command_line.h"
+#include "tools/cli/base/option_checks.h"
 #include "tools/cli/base/stop_signal.h"
 #include "tools/cli/records/record_output.h"
 #include "tools/cli/records/record_text.h"
@@ -107,7 +109,8 @@ class JobCommand {
     LOG(WARNING) << "attempt " << job.delivery_count << " at " << ToString(job)
                  << " has ended with the code " << code << "; the job is "
                  << (code == kRejectExitCode ? "rejected"
-                                             : "released, and comes again if it has attempts left");
+                                             : "released, and comes again if it has attempts left. "
+                                               "Otherwise the queue gives it up");
     const std::string error = absl::StrCat(
         "exit code ", code, result->last_error.empty() ? "" : ": ", result->last_error);
     return code == kRejectExitCode ? JobOutcome::Reject(error) : JobOutcome::Fail(error);
@@ -145,6 +148,34 @@ class JobCommand {
 };
 
 }  // namespace
+
+void AddWorkerOptions(Command& command, JobArguments& jobs) {
+  Option* program =
+      command
+          .AddOption("--exec", jobs.program,
+                     "Run this shell command for each record. The exit "
+                     "code 0 accepts the "
+                     "record, 65 rejects it, and others release it for a retry. See below")
+          ->Check(NotEmpty())
+          ->ValueName("COMMAND");
+  command
+      .AddOption("--concurrency", jobs.concurrency, "Number of commands that run at the same time")
+      ->Check(Range(1, 1000))
+      ->Needs(program)
+      ->ShowDefault();
+  command
+      .AddFlag("--stop-on-lost-lock", jobs.stops_on_lost_lock,
+               "Send SIGTERM to a command whose job has lost its lock, because another worker may "
+               "run it")
+      ->Needs(program);
+  command
+      .AddOption(
+          "--prefetch", jobs.prefetch,
+          "Number of records that the worker asks for in advance, which speeds up short jobs")
+      ->Check(Range(0, 10'000))
+
+      ->ShowDefault();
+}
 
 int ConsumeJobs(const Globals& globals, const JobArguments& arguments) {
   return WithDataSession(globals, [&](DataSession& session) -> int {

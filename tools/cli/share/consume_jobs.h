@@ -31,6 +31,9 @@ struct JobArguments {
   std::shared_ptr<schemas::RecordDecoder> decoder;
 };
 
+// Adds --exec and the other options that say how a worker runs its jobs.
+void AddWorkerOptions(Command& command, JobArguments& jobs);
+
 // Consumes records as a member of a share group. Prints each record, or runs the --exec command for
 // it. Returns the exit code.
 int ConsumeJobs(const Globals& globals, const JobArguments& arguments);

@@ -135,7 +135,7 @@ void AddTopicListCommand(Command& topic, const Globals& globals, Run& run) {
   Command* list = topic.AddCommand("list", "List all topics with their health, size and records");
   list->Footer(
       "HEALTH: the most severe problem of the topic, and how many partitions have it.\n"
-      "SIZE: the size of the leaders' logs on disk, without the other replicas.\n"
+      "SIZE: the size of the leaders' logs on disk, without the other replicas and the bucket.\n"
       "RECORDS: the high watermarks minus the log start offsets.\n"
       "'<=' means that the topic is compacted, and may have fewer records.\n"
       "'>=' means that some leaders did not answer.");
