@@ -25,13 +25,13 @@ TEST(FetchLimitsTest, PartitionsWithLargeBatchesTakeTurns) {
 }
 
 TEST(FetchLimitsTest, NoPartGetsTheDefaultLimit) {
-  EXPECT_EQ(MaxBytesOfPart(0, 4), 1 << 20);
+  EXPECT_EQ(MaxBytesOfPart(0, 4), 512 << 10);
   EXPECT_EQ(MaxBytesOfPart(1, 4), 1);
 }
 
 TEST(FetchLimitsTest, APartOfAStreamGetsTheDefaultOfAPartitionWithinTheLimit) {
   EXPECT_EQ(MaxBytesOfStreamPart(0, 48), 1 << 20);
-  EXPECT_EQ(MaxBytesOfStreamPart(0, 2), 2 << 20);
+  EXPECT_EQ(MaxBytesOfStreamPart(4 << 20, 2), 2 << 20);
   EXPECT_EQ(MaxBytesOfStreamPart(1000, 48), 1000);
 }
 

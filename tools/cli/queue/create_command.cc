@@ -220,7 +220,8 @@ class QueueCreation {
       std::cout << "The topic deletes a job after "
                 << DurationWithUnit(jobs_.retention_age->milliseconds())
                 << ", even if it still waits (retention.ms).\n";
-    std::cout << "Add jobs with 'conclave produce', and run them with 'conclave queue work'.\n";
+    std::cout << "Add jobs with 'conclave produce " << topic_
+              << "', and run them with 'conclave queue work'.\n";
   }
 
   const Globals& globals_;

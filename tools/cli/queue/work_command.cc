@@ -19,7 +19,8 @@ absl::Status FindTopicsOfQueue(AdminSession& session, JobArguments& jobs) {
     return progress.status();
   if (!progress.ok() || progress->partitions().empty())
     return MakeError(v1::GROUP_ID_NOT_FOUND, "there is no queue \"", jobs.group,
-                     "\" with a topic that you may read; see 'conclave queue list'");
+                     "\" with an existing topic that you may read. Check the name, or run "
+                     "'conclave queue create'");
   std::set<std::string> topics;
   for (const auto& partition : progress->partitions()) topics.insert(partition.topic());
   jobs.topics.assign(topics.begin(), topics.end());
