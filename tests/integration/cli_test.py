@@ -53,7 +53,7 @@ class CliTest(unittest.TestCase):
         topic = self.listed("listed")
         self.assertEqual(set(topic), {
             "name", "topic_id", "partitions", "replication_factor", "problems", "size_bytes",
-            "records", "partitions_without_size"})
+            "records", "partitions_without_size", "read_only_copy"})
         self.assertEqual((topic["partitions"], topic["replication_factor"], topic["problems"],
                           topic["records"], topic["partitions_without_size"]),
                          (2, 3, {}, lines, 0))
@@ -204,7 +204,6 @@ class CliTest(unittest.TestCase):
     def test_cluster_commands_explain_their_errors(self):
         directory = ["--dir", self.cluster.dir]
         self.assertIn("broker-3", self.refused("cluster", "kill", "broker-9", *directory))
-        self.assertIn("is running", self.refused("cluster", "restart", "broker-1", *directory))
         self.assertIn("--all", self.refused("cluster", "kill", *directory))
         for verb in (["status"], ["stop"], ["kill", "--all"]):
             error = self.refused("cluster", *verb, "--dir", "/nonexistent")
@@ -274,7 +273,7 @@ class CliTest(unittest.TestCase):
 
     def test_the_error_for_an_unknown_command_or_option_suggests_a_similar_one(self):
         for arguments, near in ((["topic", "descibe", "t"], "'describe'"),
-                                (["brokers", "list"], "'broker'"),
+                                (["brokre", "list"], "'broker'"),
                                 (["topic", "create", "t", "--partition", "3"], "'--partitions'"),
                                 (["topic"], "create, list")):
             result = run(CONCLAVE, *arguments)

@@ -50,7 +50,7 @@ class CompletionTest(unittest.TestCase):
         commands = self.complete("conclave ")
         self.assertLess({"topic", "produce", "consume", "completion", "help"}, set(commands))
         self.assertNotIn("list-names", commands)
-        self.assertEqual(self.complete("conclave cons"), ["console", "consume"])
+        self.assertEqual(self.complete("conclave cons"), ["consume", "console"])
         self.assertEqual(self.complete("conclave --timeout 3 topic de"),
                          ["describe", "delete", "delete-records"])
         self.assertEqual(self.complete("conclave help topic cr"), ["create"])

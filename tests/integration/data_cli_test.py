@@ -430,7 +430,7 @@ class DataCliTest(unittest.TestCase):
         self.produce(b"a\n")
         records = self.consume("--output", "json")
         self.assertEqual(json.loads(records)["value"], "a")
-        self.assertEqual(self.consume("--output", "json", "--format", "lines"), b"a\n")
+        self.cli("consume", "one", "--output", "json", "--format", "lines", code=2)
 
     def test_a_separator_may_be_typed_as_an_escape(self):
         self.cli("produce", "one", "--key-separator", "\\t", stdin=b"k\tv\n")

@@ -147,9 +147,11 @@ class ExamplesTest(unittest.TestCase):
         program = source[:-len(".cc")]
         must_run("g++", "-std=c++20", source, "-o", program, *flags, *flags_of_current_grpc())
         must_run(program)
-        # Each object of the library must fit into a shared library.
-        must_run("g++", "-shared", "-o", program + ".so", "-Wl,--whole-archive", f"{prefix}/lib/libconclave.a",
-                 "-Wl,--no-whole-archive", *flags, *flags_of_current_grpc())
+        # The whole program, with its main(), comes from a shared library.
+        must_run("g++", "-std=c++20", "-shared", "-fPIC", runfile(f"{PROJECT}/greet.cc"), "-o", program + ".so",
+                 *flags, *flags_of_current_grpc(), timeout=280)
+        must_run("g++", program + ".so", "-o", program)
+        self.assertIn("stored at offset 2", must_run(program, self.broker, "greetings"))
 
     def check_cmake_version(self, prefix):
         version = re.search(r"[\d.]+", must_run(runfile("tools/conclave"), "--version"))[0]

@@ -227,16 +227,27 @@ class DirectoryTest(unittest.TestCase):
             self.assertIn("--host", refused.stderr)
         self.assertFalse(os.path.exists(self.other))
 
-    def test_a_new_cluster_avoids_the_ports_of_a_stopped_one(self):
+    def test_a_restart_replaces_a_running_node(self):
+        def pids(*command):
+            return [it["pid"] for it in json.loads(self.assert_done(self.on(self.cluster.dir, *command, "-o", "json")).stdout)["nodes"]]
+        before, after = pids("status"), pids("restart", "broker-1")
+        self.assertEqual(after[0], before[0])
+        self.assertNotIn(after[1], (before[1], None))
+
+    def test_a_new_cluster_takes_the_ports_of_a_stopped_one(self):
         self.assert_done(self.on(self.cluster.dir, "stop"))
         started = self.assert_done(self.on(
             self.other, "start", "--controllers", 1, "--brokers", 1, "--host", self.cluster.host,
             "--output", "json"))
         new = {node["endpoint"] for node in json.loads(started.stdout)["nodes"]}
         old = {self.cluster.node(name)["endpoint"] for name in ("controller-1", "broker-1")}
-        self.assertEqual(new & old, set())
-        self.assert_done(self.on(self.cluster.dir, "start"))
+        self.assertEqual(new, old)
+        self.assertIn("the other local cluster", self.on(self.cluster.dir, "start").stderr)
+        self.assertEqual(self.on(self.other, "delete").returncode, 1)
         self.assertEqual(self.states(self.other), ["running", "running"])
+        self.assert_done(self.on(self.other, "delete", "--yes"))
+        self.assertFalse(os.path.exists(self.other))
+        self.assert_done(self.on(self.cluster.dir, "start"))
 
     def test_a_cluster_starts_with_a_warning_if_the_list_of_clusters_cannot_be_written(self):
         env = {k: v for k, v in os.environ.items() if k not in ("XDG_STATE_HOME", "HOME")}

@@ -45,8 +45,8 @@ class PreparedClusterTest(unittest.TestCase):
         return result.stderr
 
     def must(self, *arguments, stdin=""):
-        result = run(CONCLAVE, "--client-config", self.cluster["client_config_file"], "--timeout", 90,
-                     *arguments, stdin=stdin)
+        login = () if arguments[0] == "node" else ("--client-config", self.cluster["client_config_file"])
+        result = run(CONCLAVE, *login, "--timeout", 90, *arguments, stdin=stdin)
         self.assertEqual(result.returncode, 0, result.stdout + result.stderr)
         return result.stdout
 

@@ -49,7 +49,8 @@ class SettingsTest(unittest.TestCase):
     def test_each_value_shows_its_origin(self):
         self.set("replica.lag.time.max.ms=20s")
         self.set("replica.lag.time.max.ms=1m", target=("--broker", 2))
-        listed = self.cluster.must("config", "list")
+        self.assertNotIn(" default ", self.cluster.must("config", "list"))
+        listed = self.cluster.must("config", "list", "--all")
         for row in ("replica.lag.time.max.ms +20s +cluster +broker 1 +no", "replica.lag.time.max.ms +1m +broker +broker 2 +no",
                     "broker.threads +4 +file +brokers +yes", "log.retention.ms +7d +default +topics +no",
                     "node.id +1 +file +controllers +yes"):
@@ -67,7 +68,7 @@ class SettingsTest(unittest.TestCase):
         self.assertRegex(refused.stderr, r"(?s)older than 1ms.*\n  aging\n.*--allow-deletion")
         self.assertNotIn("kept", refused.stderr)
         self.set("log.retention.ms=1ms", "log.retention.check.interval.ms=100ms")
-        self.assertRegex(self.cluster.must("topic", "describe", "aging"), "retention.ms +1 +cluster")
+        self.assertRegex(self.cluster.must("topic", "describe", "aging"), "retention.ms +1ms +cluster")
         wait_until(lambda: self.read("aging") == "", "the brokers delete the record long before the old interval ends")
         self.assertEqual(self.read("kept"), "old\n")
 

@@ -28,5 +28,5 @@ test("a name or a value never becomes an option", () => {
     "conclave consume t --key=--group --header a --header b=1 --tail 0",
   );
   assert.match(command("group delete", ["prod\0x"]), /^# No command/);
-  assert.equal(command("offsets set", ["-g", "t"], { to: "end" }), "conclave offsets set --to latest -- -g t");
+  assert.equal(command("offsets set", ["-g", "t"], { to: "latest" }), "conclave offsets set --to latest -- -g t");
 });
