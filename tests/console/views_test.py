@@ -386,7 +386,7 @@ class ViewsTest(BrowserTest):
         self.page.confirm("Save")
         self.page.expect("6 d")
         self.page.screenshot("cluster-settings")
-        self.assertRegex(self.cluster.must("topic", "describe", "inheriting"), r"retention.ms +518400000 +cluster")
+        self.assertRegex(self.cluster.must("topic", "describe", "inheriting"), r"retention.ms +6d +cluster")
         self.cluster.must("config", "unset", "log.retention.ms")
         self.cluster.must("config", "unset", "--broker", 1, "log.level")
 
@@ -589,7 +589,7 @@ class ViewsTest(BrowserTest):
         by_page = self.page.command()
         self.page.confirm("Add")
         self.page.expect_row("User:ada", "Read", "Group billing")
-        self.cluster.must(*by_page.replace("add", "remove").split()[1:])
+        self.cluster.must(*by_page.replace("acl create", "acl delete").split()[1:])
         self.assertNotIn("ada", self.cluster.must("acl", "list"))
         self.cluster.must("quota", "set", "--user", "ada", "--produce", "10MiB")
         self.visit("/users")

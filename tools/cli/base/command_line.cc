@@ -302,7 +302,9 @@ int CommandLine::ShowHelpOf(const Command& command) const {
 
 void CommandLine::CheckGlobalOptions(const Command& command) const {
   for (const std::string& name : command.help_.refused_options) {
-    if (app_->count(name) > 0)
+    const CLI::Option* option = app_->get_option(name.substr(0, name.find('=')));
+    if (option->count() == 0) continue;
+    if (name == option->get_name() || name == option->get_name() + "=" + option->results().back())
       throw WrongUsage(name + " would have no effect on '" + FullName(command.app_) +
                        "'; leave it out");
   }

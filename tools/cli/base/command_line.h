@@ -115,7 +115,8 @@ class Command {
   void Example(const std::string& line) { help_.examples.push_back(line); }
   // Adds a hidden name for the command, unless another command of its group has that name.
   void OtherName(const std::string& name);
-  // Refuses an option of the program that would have no effect on this command.
+  // Refuses an option of the program that would have no effect on this command. "--name=value"
+  // refuses only that value.
   void Refuse(const std::string& option) { help_.refused_options.push_back(option); }
   // Leaves the command out of the help, of error messages and of Describe().
   void Hide();

@@ -129,8 +129,9 @@ void RefuseOptionsWithoutEffect(Command& root) {
           "cert renew", "cert trust", "cert describe", "node format", "node format-directory",
           "node describe", "node random-id"});
   refuse({"--bootstrap", "--client-config", "--output"},
-         {"node run", "node check", "dump raft", "dump metadata", "dump snapshot", "dump segment",
-          "dump index", "completion", "help"});
+         {"node run", "node check", "completion", "help"});
+  refuse({"--bootstrap", "--client-config", "--output=table"},
+         {"dump raft", "dump metadata", "dump snapshot", "dump segment", "dump index"});
 }
 
 }  // namespace

@@ -87,7 +87,10 @@ TEST(ProgramTest, AnOptionWithoutEffectIsRefused) {
   for (const auto& [name, command] : AllCommands()) {
     const std::string example = command.examples.at(0).substr(0, command.examples.at(0).find('>'));
     for (const std::string& option : command.refused_options)
-      EXPECT_THAT(ErrorOf(example + " " + option + " json"), HasSubstr("no effect")) << name;
+      EXPECT_THAT(
+          ErrorOf(example + " " + option + (option.find('=') == option.npos ? " json" : "")),
+          HasSubstr("no effect"))
+          << name;
     for (const OptionDescription& option : command.options) {
       std::smatch needed;
       if (!std::regex_search(option.help, needed, std::regex("^With (--[a-z-]+)")) ||
@@ -124,6 +127,7 @@ TEST(ProgramTest, OldSpellingsAndThoseOfKafkaWork) {
                                  "group redrive g",
                                  "group reset-offsets g --topic t --to-earliest --execute",
                                  "backup status",
+                                 "dump raft --data-dir d --output json",
                                  "config get",
                                  "topic create t --replication-factor 1 --validate-only",
                                  "offsets set g t --to beginning",

@@ -31,7 +31,7 @@ function RemoveDialog({ acl, close }: { acl: Acl; close: () => void }) {
       isDangerous
       close={close}
       submit={submit}
-      command={aclCommand("remove", acl, [acl.operation])}
+      command={aclCommand("delete", acl, [acl.operation])}
     >
       <p>
         {resourceText(acl)}: the ACL {acl.deny ? "denies" : "allows"} <strong>{visible(acl.principal)}</strong> the

@@ -112,7 +112,7 @@ function OperationsForm({ principal, close, children }: FormProps) {
       isDisabled={operations.length === 0}
       close={close}
       submit={submit}
-      command={aclCommand("add", acl, operations)}
+      command={aclCommand("create", acl, operations)}
     >
       {children}
       <div className="fields">

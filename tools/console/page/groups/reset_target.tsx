@@ -34,7 +34,7 @@ export function useTarget() {
   const options =
     choice in AGES || choice === "time"
       ? { timestamp: choice === "time" ? exactTime : choice }
-      : { to: choice === "offset" ? offset || "OFFSET" : choice };
+      : { to: choice === "offset" ? offset || "OFFSET" : choice === "end" ? "latest" : "earliest" };
   const fields = (
     <div className="fields">
       <Field
