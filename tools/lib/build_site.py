@@ -66,13 +66,29 @@ class Pages:
         return f"[{title}]({os.path.relpath(self.add(target), page.parent)}{'#' + anchor if anchor else ''})"
 
 
+def add_missing_scripts(site):
+    """The pages of Debian 12's theme load two scripts that its package lacks."""
+    wanted = site / re.search(r'js/jquery[^"]*', (site / "index.html").read_text())[0]
+    if not wanted.exists():
+        shutil.copyfile(next(site.glob("js/jquery*")), wanted)
+    (site / "js/theme_extra.js").touch()
+
+
+def search_without_history(site):
+    """Old decisions and the changelog would hide the guides among the results."""
+    path = site / "search/search_index.json"
+    index = json.loads(path.read_text())
+    index["docs"] = [it for it in index["docs"] if not it["location"].startswith(("docs/decisions/0", "CHANGELOG"))]
+    path.write_text(json.dumps(index))
+
+
 def main(site):
     with tempfile.TemporaryDirectory() as work:
         pages = Pages(Path(work, "docs"))
         pages.add(Path("README.md"))
         if pages.broken_links:
             sys.exit("\n".join(["these links lead nowhere:", *pages.broken_links]))
-        Path(work, "docs/site.css").write_text(".rst-content table.docutils td { white-space: normal; }\n")
+        Path(work, "docs/site.css").write_text("table { margin-bottom: 1.5em; } td, th { padding: 0.4em; }\n")
         # JSON is valid YAML. Highlighting would load a script from another server.
         Path(work, "mkdocs.yml").write_text(json.dumps({
             "site_name": "Conclave", "site_dir": site, "nav": navigation(), "use_directory_urls": False,
@@ -81,6 +97,8 @@ def main(site):
         result = subprocess.run(["/usr/bin/mkdocs", "build", "--strict"], cwd=work, capture_output=True, text=True)
         if result.returncode != 0:
             sys.exit(result.stderr)
+    add_missing_scripts(Path(site))
+    search_without_history(Path(site))
 
 
 if __name__ == "__main__":
