@@ -16,7 +16,7 @@ build_deb() {
   mkdir "$source/library"
   tar --extract --touch --no-same-owner --file bazel-bin/client/package/conclave-client.tar --directory "$source/library"
   cp proto/conclave/v1/*.proto "$source/library/include/conclave/v1"
-  copy_sources "$source" client/examples/project ':!*BUILD.bazel'
+  copy_sources "$source" client/examples/project
   write_completions "$source/share"
   copy_documents "$source/documents"
   copy_licences "$source/documents/licenses"
