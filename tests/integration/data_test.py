@@ -90,6 +90,30 @@ class DataTest(unittest.TestCase):
                          [(0, 0, False), (0, 0, True), (0, 2, False), (OUT_OF_ORDER, -1, False)])
         self.assertEqual(send(0, epoch=65536)[0], INVALID_REQUEST)
 
+    def test_plain_records_follow_the_outcome_of_their_transaction(self):
+        topic, leader = self.new_topic()
+
+        def ask_coordinator(method, **fields):
+            for broker in self.brokers.values():
+                try:
+                    return broker.call("conclave.v1.TransactionService", method, transactional_id=topic, **fields)
+                except grpc.RpcError as error:
+                    self.assertEqual(error.code(), grpc.StatusCode.UNAVAILABLE, error.details())
+            return None
+
+        def send(value, **fields):
+            return leader.call("conclave.v1.ProduceService", "Produce", transactional_id=topic, partitions=[
+                dict(topic=topic, records=[dict(value=value)], **fields)]).partitions[0].error
+
+        self.assertEqual(send(b"without a sequence").code, INVALID_REQUEST)
+        producer = wait_until(lambda: ask_coordinator("InitTransactions", timeout_ms=60_000), "the producer has an id")
+        for value in (b"aborted", b"committed"):
+            ids = dict(producer_id=producer.producer_id, producer_epoch=producer.producer_epoch)
+            wait_until(lambda: send(value, sequence=ids).code == 0, "the record is stored")
+            producer = wait_until(lambda: ask_coordinator("EndTransaction", commit=value == b"committed", **ids),
+                                  "the transaction has ended")
+        self.assertEqual(self.cluster.must("consume", topic, "--from-beginning", "--count", 1), "committed\n")
+
     def test_a_fetch_with_all_defaults_fits_into_a_default_message(self):
         topic, leader = self.new_topic()
         for _ in range(2):
