@@ -360,7 +360,7 @@ absl::Status LocalCluster::Delete(Duration timeout) {
     paths.push_back(node.folder);
   }
   for (const LocalNode& node : decommissioned_) paths.push_back(node.folder);
-  // The cluster file goes last, so that the user can repeat an interrupted command.
+  // cluster.json is deleted last, so that the user can repeat an interrupted command.
   paths.insert(paths.end(), {JoinPath(dir_, kClusterFileName), JoinPath(dir_, ".lock")});
   std::error_code error;
   for (const std::string& path : paths) {

@@ -77,7 +77,7 @@ absl::Status SetSequence(const v1::ProducerSequence& sequence, BatchBuilder& bui
         v1::INVALID_REQUEST,
         "`sequence` has an impossible producer id or epoch; use the values from InitProducerId");
   }
-  // The sequence numbers of a batch have 31 bits, and continue at 0 (KIP-98).
+  // The sequence numbers of a batch have 31 bits, and wrap around to 0 (KIP-98).
   builder.SetProducer(ProducerId(sequence.producer_id()),
                       ProducerEpoch(static_cast<int16_t>(sequence.producer_epoch())),
                       static_cast<int32_t>(sequence.first_sequence() & INT32_MAX));

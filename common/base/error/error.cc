@@ -43,7 +43,7 @@ v1::ErrorCode NearestCode(absl::StatusCode code) {
 }
 
 absl::Status StatusWith(v1::Error error) {
-  // A status must be equal to its copy that has crossed the network.
+  // Only received errors have `retriable`. Without it, a status is equal on both sides of a call.
   error.clear_retriable();
   absl::Status status(CanonicalCode(error.code()), error.message());
   status.SetPayload(kPayloadUrl, absl::Cord(error.SerializeAsString()));

@@ -16,7 +16,7 @@ const google::protobuf::MethodDescriptor& DescriptorOf(const std::string& method
   std::replace(full_name.begin(), full_name.end(), '/', '.');
   const auto& pool = *google::protobuf::DescriptorPool::generated_pool();
   const auto* found = pool.FindMethodByName(full_name);
-  // These two services share their paths; see peer_service.proto.
+  // The methods of LinkPeerService have paths with the name LinkService; see peer_service.proto.
   if (found == nullptr)
     found =
         pool.FindMethodByName(absl::StrReplaceAll(full_name, {{"LinkService", "LinkPeerService"}}));

@@ -21,7 +21,8 @@ namespace conclave::controller {
 namespace {
 
 constexpr int kOutlierFactor = 5;
-// A directory becomes slow, and stays slow, if it has lost this many of its last seven comparisons.
+// A directory counts as slow if it was slower than its peers in kSlowToBegin of the last seven
+// comparisons. After that, kSlowToProlong such comparisons keep it in this state.
 constexpr size_t kSlowToBegin = 6;
 constexpr size_t kSlowToProlong = 3;
 constexpr int kMaxRelapses = 5;

@@ -90,7 +90,7 @@ class SlowBrokerDetector {
   PeerDelays syncs_;
   PeerDelays responses_;
   // Followers are compared only with those of the same leader, which may be slow itself.
-  // Acknowledgements without a sync are always faster, so the second key keeps them apart.
+  // The second key is true for acknowledgements that need no sync, which are compared separately.
   std::map<BrokerId, std::map<bool, PeerDelays>> followers_of_;
 };
 

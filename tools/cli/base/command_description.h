@@ -41,7 +41,7 @@ struct CommandDescription {
   // The first sentence also appears in the help of the group.
   std::string help = {};
   std::string footer = {};
-  // Whole lines for a shell.
+  // Each example is a complete shell command.
   std::vector<std::string> examples = {};
   // The heading under which the help of the group lists the command.
   std::string heading = "Commands";

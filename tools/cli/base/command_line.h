@@ -134,7 +134,7 @@ class Command {
 
   // Returns the command with this name directly below this one, or null.
   Command* Find(const std::string& name) const;
-  // Returns the lowest command that the parsed command line names.
+  // Returns the subcommand that the user has typed, such as "list" in "topic list".
   const Command& Parsed() const;
   OptionDescription DescribeOption(CLI::Option* option) const;
   Option* Keep(CLI::Option* option);

@@ -9,7 +9,7 @@
 namespace conclave::tools {
 namespace {
 
-// A longer term gets a line of its own.
+// If the name of an option is longer than this, its description begins on the next line.
 constexpr size_t kLongestTerm = 26;
 
 struct HelpItem {
@@ -30,7 +30,7 @@ std::string Wrapped(const std::string& text, std::string line = "") {
   return lines + line + "\n";
 }
 
-// Keeps indented lines, and the line breaks after whole sentences.
+// Wraps a text, but keeps indented lines and the line breaks after whole sentences.
 std::string Paragraphs(const std::string& text) {
   std::string result, paragraph;
   for (const std::string& line : std::vector<std::string>(absl::StrSplit(text, '\n'))) {

@@ -78,7 +78,8 @@ absl::Status CheckComplete(AdminSession& session) {
                    "'conclave bucket status'");
 }
 
-// A success for the other topics must not look like a complete backup.
+// Returns lines that name the topics without a backup. Otherwise a user could take a successful
+// 'flush' or 'verify' for a backup of all topics.
 std::string AskForTopicsWithoutBackup(AdminSession& session) {
   const auto status = session.Call(&client::AdminClient::GetBucket, v1::GetBucketRequest());
   return status.ok() ? TopicsWithoutBackupText(*status)

@@ -5,7 +5,7 @@
 
 namespace conclave::tools {
 
-// Adds 'conclave client' and 'conclave client list --watch'.
+// Adds 'conclave client' and the hidden 'conclave top'.
 void AddClientCommands(Command& app, const Globals& globals, Run& run);
 
 }  // namespace conclave::tools

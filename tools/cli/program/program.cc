@@ -113,7 +113,7 @@ void GroupByTask(Command& root) {
          "cluster rolling-restart"});
 }
 
-// All commands accept --timeout, because a command that waits for nothing keeps every time limit.
+// All commands accept --timeout, because a command that waits for nothing cannot exceed it.
 void RefuseOptionsWithoutEffect(Command& root) {
   const auto refuse = [&](std::initializer_list<const char*> options,
                           std::initializer_list<const char*> paths) {

@@ -6,7 +6,7 @@
 namespace conclave::tools {
 namespace {
 
-// Each command with the first name also has the second one.
+// Each pair has a verb and a hidden synonym. For example, 'topic ls' runs 'topic list'.
 constexpr std::pair<const char*, const char*> kSynonyms[] = {
     {"list", "ls"},       {"describe", "status"}, {"describe", "show"},       {"describe", "get"},
     {"describe", "info"}, {"status", "describe"}, {"create", "add"},          {"delete", "remove"},
@@ -15,7 +15,7 @@ constexpr std::pair<const char*, const char*> kSynonyms[] = {
 }  // namespace
 
 void AddOtherSpellings(Command& root) {
-  // The local 'cluster status' must not answer for a cluster in production.
+  // 'cluster describe' runs 'cluster health', because 'cluster status' shows only a local cluster.
   root.CommandNamed("cluster health").OtherName("describe");
   root.CommandNamed("offsets set").OtherName("reset");
   root.CommandNamed("bucket").OtherName("backup");
