@@ -8,13 +8,14 @@
 #include <utility>
 
 #include "absl/base/thread_annotations.h"
+#include "broker/partition/disk/typical_wait.h"
 #include "common/base/executor/mutex.h"
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
 
 namespace conclave::broker {
 
-// Collects the longest waits and the load of one shard between two reports to the controller
+// Collects the waits and the load of one shard between two reports to the controller
 // (docs/decisions/0104-demotion.md). Thread-safe.
 class DelayMeter {
  public:
@@ -25,23 +26,22 @@ class DelayMeter {
   };
   // v1::DelayReport describes the fields.
   struct Figures {
-    std::optional<Duration> sync;
+    TypicalWait sync;
     uint64_t synced_bytes = 0;
     uint64_t file_reads = 0;
     uint64_t client_bytes = 0;
-    std::map<Follower, Duration> followers;
+    std::map<Follower, TypicalWait> followers;
   };
 
   // `time` is nullopt for a sync with a low priority, for which no producer waits.
   void AddSync(std::optional<Duration> time, uint64_t bytes) {
     const MutexLock lock(mutex_);
-    figures_.sync = std::max(figures_.sync, time);
+    if (time) figures_.sync.Add(*time);
     figures_.synced_bytes += bytes;
   }
   void AddAcknowledgement(Follower follower, Duration time) {
     const MutexLock lock(mutex_);
-    Duration& longest = figures_.followers[follower];
-    longest = std::max(longest, time);
+    figures_.followers[follower].Add(time);
   }
   // Takes totals since the start. `client_bytes` falls when a topic leaves the shard.
   void SetTotals(uint64_t file_reads, uint64_t client_bytes) {

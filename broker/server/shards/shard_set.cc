@@ -264,7 +264,8 @@ void ShardSet::TakeDelays(v1::DelayReport& report) {
     const auto figures = member.shard->replicas().delays().Take();
     v1::DelayReport::Shard& shard = *report.add_shards();
     shard.set_directory_id(member.shard->replicas().scope().directory.ToBytes());
-    if (figures.sync) shard.set_sync_ms(static_cast<uint32_t>(figures.sync->milliseconds()));
+    if (const auto sync = figures.sync.Get())
+      shard.set_sync_ms(static_cast<uint32_t>(sync->milliseconds()));
     shard.set_synced_bytes(figures.synced_bytes);
     shard.set_file_reads(figures.file_reads);
     shard.set_client_bytes(figures.client_bytes);
@@ -272,7 +273,7 @@ void ShardSet::TakeDelays(v1::DelayReport& report) {
       v1::DelayReport::Follower& follower = *report.add_followers();
       follower.set_directory_id(timed.directory.ToBytes());
       follower.set_without_sync(timed.without_sync);
-      follower.set_acknowledgement_ms(static_cast<uint32_t>(time.milliseconds()));
+      follower.set_acknowledgement_ms(static_cast<uint32_t>(time.Get()->milliseconds()));
     }
   });
 }

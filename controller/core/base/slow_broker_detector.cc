@@ -84,7 +84,7 @@ std::optional<SlowBrokerDetector::Comparison> SlowBrokerDetector::Compare(
   const Duration normal = all[(all.size() - 1) / 2];
   if (!exceeds(normal)) return Comparison();
   const std::vector<Duration> as_busy = peers.PeersOf(sample);
-  return Comparison{absl::StrCat(what, " took up to ", sample.delay.milliseconds(),
+  return Comparison{absl::StrCat(what, " took about ", sample.delay.milliseconds(),
                                  " ms, and those of other brokers ", normal.milliseconds(), " ms",
                                  as_busy.empty() ? ". It has much more load than they have" : ""),
                     !as_busy.empty() && exceeds(as_busy[as_busy.size() / 2]), sample.delay};

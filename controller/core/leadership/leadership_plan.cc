@@ -402,9 +402,7 @@ void LeadershipPlan::MoveLeadersAwayFrom(BrokerId broker) {
     if (Current(id).leader == broker && CleanCandidate(Current(id))) Elect(id, "");
     const Partition& partition = Current(id);
     if (partition.leader == broker || !partition.InIsr(broker)) continue;
-    const size_t minimum = MinimumOf(id);
-    // The broker leaves the ISR only if enough other members remain, at least one.
-    if (partition.isr.size() > std::max<size_t>(minimum, 1)) RemoveFromIsr(id, broker);
+    if (CanSpareFollower(id)) RemoveFromIsr(id, broker);
   }
 }
 
@@ -559,7 +557,7 @@ void LeadershipPlan::MoveLeadersIfImpaired(BrokerId broker) {
 void LeadershipPlan::RemoveImpairedFollower(const PartitionId& id, BrokerId broker) {
   const Partition& partition = Current(id);
   if (partition.leader == kNoBroker || !partition.InIsr(broker)) return;
-  if (partition.isr.size() <= std::max<size_t>(MinimumOf(id), 1)) return;
+  if (!CanSpareFollower(id)) return;
   if (ConditionOf(partition.leader, partition) >= ConditionOf(broker, partition)) return;
   RemoveFromIsr(id, broker);
 }
@@ -570,6 +568,23 @@ void LeadershipPlan::RemoveDemotedFollowers(BrokerId broker) {
     if (Current(id).InIsr(broker) && MustStayOutOfIsr(image_, id.topic, Current(id), broker))
       RemoveImpairedFollower(id, broker);
   }
+}
+
+void LeadershipPlan::RemoveCutOffFromNewPartitions(BrokerId broker) {
+  for (const auto& [leader, unused] : image_.brokers()) {
+    if (!reports_.CannotReach(broker, leader)) continue;
+    for (const PartitionId& id : image_.PartitionsLedBy(leader)) {
+      const Partition& partition = Current(id);
+      if (partition.partition_epoch.value() == 0 && partition.leader == leader &&
+          partition.InIsr(broker) && ConditionOf(leader, partition) != Condition::kUnresponsive &&
+          CanSpareFollower(id))
+        RemoveFromIsr(id, broker);
+    }
+  }
+}
+
+bool LeadershipPlan::CanSpareFollower(const PartitionId& id) const {
+  return Current(id).isr.size() > std::max<size_t>(MinimumOf(id), 1);
 }
 
 void LeadershipPlan::CancelDirectoryMoves(BrokerId broker, DirectoryId directory) {

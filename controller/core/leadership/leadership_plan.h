@@ -103,6 +103,9 @@ class LeadershipPlan {
   void MoveLeadersIfImpaired(BrokerId broker);
   // Removes the demoted followers of `broker` from each ISR that can spare them.
   void RemoveDemotedFollowers(BrokerId broker);
+  // Removes `broker` from the ISR of new partitions whose leader it cannot reach. Otherwise each
+  // topic that is created during a network fault would first wait for this follower.
+  void RemoveCutOffFromNewPartitions(BrokerId broker);
   // Handles the permanent loss of the replicas in a directory. Each starts again, empty, in the
   // directory that `replacement` returns.
   void HandleLostDirectory(BrokerId broker, DirectoryId directory,
@@ -160,6 +163,8 @@ class LeadershipPlan {
   std::vector<PartitionId> PartitionsIn(BrokerId broker, DirectoryId directory) const;
   bool IsUncleanAllowed(const PartitionId& id) const;
   size_t MinimumOf(const PartitionId& id) const;
+  // Returns true if the ISR keeps its minimum size, and at least one member, without one follower.
+  bool CanSpareFollower(const PartitionId& id) const;
   Partition& Edit(const PartitionId& id);
   // Chooses the leader for a clean election: the healthiest eligible ISR member, with ties broken
   // by assignment order. Falls back to an ELR member if no ISR member is eligible, or if only the
