@@ -69,7 +69,8 @@ def main(description, output):
     files = {"include/" + name: text.encode() for name, text in headers.items()}
     files["lib/libconclave.a"] = merge_archives(package["archives"])
     with open(package["release"], encoding="utf-8") as file:
-        version = re.search(r'\.version = "([^"]+)"', file.read())[1]
+        # With a tilde, pkg-config sorts a release candidate before its release. CMake ignores the suffix.
+        version = re.search(r'\.version = "([^"]+)"', file.read())[1].replace("-", "~")
     for name, path in package["templates"].items():
         target, separator = TARGETS[name]
         with open(path, encoding="utf-8") as file:

@@ -35,7 +35,7 @@ class OldDataTest(unittest.TestCase):
             with self.subTest(archive):
                 cluster = self.unpack(archive)
                 self.check(cluster)
-                if [int(it) for it in archive.split("/")[-2].split(".")] >= [0, 4, 0]:
+                if [int(it) for it in archive.split("/")[-2].split(".")[:2]] >= [0, 4]:
                     self.check_share_group(cluster)
                 cluster.kill()
 

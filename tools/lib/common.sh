@@ -95,7 +95,7 @@ install_test_packages() {
 
 # Prints the commit that CHANGELOG.md names for a version. The default is the last release.
 commit_of_release() {
-  sed -n 's/.*It is commit `\([0-9a-f]*\)`, with the tag `v'"${1:-[0-9.]*}"'`.*/\1/p' CHANGELOG.md | head -n 1
+  sed -n 's/.*It is commit `\([0-9a-f]*\)`, with the tag `v'"${1:-[0-9.rc-]*}"'`.*/\1/p' CHANGELOG.md | head -n 1
 }
 
 # Runs Bazel and prints its progress every 15 seconds, also if the output is a file or a pipe. Leaves

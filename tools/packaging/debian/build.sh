@@ -24,8 +24,9 @@ build_deb() {
     sed "s/@ROLE@/$role/g" "$source/debian/node.service.in" >"$source/debian/conclave-server.conclave-$role.service"
   done
   sed -i "1a Maintainer: ${maintainer//\\/}" "$source/debian/control"
+  # The tilde sorts a release candidate before its release.
   cat >"$source/debian/changelog" <<END
-conclave ($version) unstable; urgency=medium
+conclave ($(tr - '~' <<<"$version")) unstable; urgency=medium
 
   * Release $version. CHANGELOG.md describes the changes.
 
