@@ -115,6 +115,8 @@ class Rounds:
         if problems != self._problems.get(cluster):
             self._problems[cluster] = problems
             self._journal.note(f"The health of the {cluster.prefix}cluster reports {problems}.")
+            with open(self._soak.directory / "health.txt", "a") as file:
+                print(time.strftime("%H:%M:%S"), f"{cluster.prefix}cluster", report, file=file)
         self._remove_records_set_aside()
         return not problems
 

@@ -6,6 +6,6 @@ def inject(fault):
         return
     broker = fault.take("broker")
     with fault.planned(f"An operator demotes {broker}."):
-        fault.soak.repeat("broker", "demote", broker.id)
+        fault.soak.repeat("broker", "demote", broker.id, cluster=fault.cluster)
         fault.hold()
-        fault.soak.repeat("broker", "demote", broker.id, "--undo", done_if="finds it slow")
+        fault.soak.repeat("broker", "demote", broker.id, "--undo", done_if="finds it slow", cluster=fault.cluster)
