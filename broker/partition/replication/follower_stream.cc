@@ -22,6 +22,7 @@ namespace {
 // The maximum size of the answers to the follower's positions in one message. The last answer may
 // exceed it, because an answer can contain the state of many producers.
 constexpr size_t kMaxAnswerBytes = size_t{1} << 20;
+constexpr Duration kSessionCheckInterval = Duration::Seconds(5);
 
 v1::LeaderPartition& AddPartitionTo(replication_methods::LeaderMessage& message) {
   message.payloads.emplace_back();
@@ -267,6 +268,21 @@ void FollowerStream::EndSessions() {
   scheduler_.Clear();
 }
 
+// No message ends a fetch session when its partition is deleted, is moved, or gets another leader.
+// The bytes that the follower has not acknowledged would then stay in the catch-up window, and
+// could stop all other copies on this stream.
+void FollowerStream::EndAbandonedSessions() {
+  next_session_check_ = Now() + kSessionCheckInterval;
+  const bool was_full = !catch_up_.HasRoom();
+  for (const PartitionId& id : sessions_.Ids()) {
+    const Replica* replica = context_.partitions.FindReplica(id);
+    if (replica == nullptr || replica->leader() == nullptr ||
+        !replica->leader()->FeedOf(*follower_))
+      EndSession(id);
+  }
+  if (was_full) Flush();
+}
+
 // --- Sending
 
 void FollowerStream::Flush() {
@@ -499,6 +515,7 @@ void FollowerStream::Tick() {
   if (Now() - last_received_ >= context_.options.peer_timeout) {
     return Close(MakeError(v1::NETWORK_EXCEPTION, "the follower has sent nothing for too long"));
   }
+  if (Now() >= next_session_check_) EndAbandonedSessions();
   if (Now() - last_sent_ < context_.options.keepalive_interval || stream_->pending_bytes() > 0) {
     return;
   }

@@ -130,6 +130,7 @@ class FollowerStream : private MessageHandler<v1::FollowerMessage> {
   void HandleAcknowledgement(const v1::FollowerAck& ack);
   void ReportReceiving();
   void EndSessions();
+  void EndAbandonedSessions();
 
   void AddAnswers(LeaderMessage& message);
   void AddNews(LeaderMessage& message);
@@ -168,6 +169,7 @@ class FollowerStream : private MessageHandler<v1::FollowerMessage> {
   bool closing_ = false;
   MonotonicTime last_received_;
   MonotonicTime last_sent_;
+  MonotonicTime next_session_check_;
   // The time at which the stream last sent records to a replica outside the ISR.
   std::optional<MonotonicTime> last_copy_;
   // The fetch session of each partition that this stream replicates. A session begins once the

@@ -110,6 +110,33 @@ TEST_P(SlowMachineScenario, WithQuorumTheIsrShrinksDuringAStallAndOneDiskNeverRe
   EXPECT_TRUE(State().HasSyncQuorum());
 }
 
+TEST_P(SlowMachineScenario, AnAbandonedCopyDoesNotStopOtherCopies) {
+  Create("fsync");
+  ASSERT_EQ(cluster_.CreateTopic("big", 3, 3), "");
+  const int leader = cluster_.LeaderOf("t", 0);
+  const int follower = Others(leader)[0];
+  int big = 0;
+  while (big < 2 && cluster_.LeaderOf("big", big) != leader) ++big;
+  ASSERT_TRUE(cluster_.RunUntil(kTimeout, [this] { return cluster_.IsWhole("big"); }));
+  plane().HangDisk(follower, Duration::Seconds(25), 0);
+  SendAndWait(leader, "removes the follower from the ISR");
+  ASSERT_FALSE(State().InIsr(BrokerId(follower)));
+  // These records fill the leader's limit for bytes that the follower has not synced.
+  for (int i = 0; i < 20; ++i) {
+    ++open_;
+    cluster_.Produce(leader, "big", big, {std::to_string(i) + std::string(900'000, 'x')},
+                     v1::ACKS_ALL, kTimeout, [this](const absl::Status& status, const auto&) {
+                       EXPECT_TRUE(status.ok()) << status;
+                       --open_;
+                     });
+    ASSERT_TRUE(cluster_.RunUntil(kTimeout * 2, [this] { return open_ == 0; }));
+  }
+  cluster_.RunFor(Duration::Seconds(2));
+  ASSERT_EQ(cluster_.PurgeTopic("big"), "");
+  SendAndWait(leader, "must still be copied");
+  Finish();
+}
+
 INSTANTIATE_TEST_SUITE_P(Seeds, SlowMachineScenario, testing::Range(1, 7));
 
 }  // namespace
