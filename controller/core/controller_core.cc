@@ -322,7 +322,6 @@ void ControllerCore::PlanForReports(const Broker& broker, LeadershipPlan& plan) 
   }
   plan.RemoveDamagedReplicas(broker.id);
   plan.MoveLeadersIfImpaired(broker.id);
-  plan.RemoveCutOffFromNewPartitions(broker.id);
   plan.RemoveDemotedFollowers(broker.id);
   for (const auto& [id, end] : reports_.EndsOn(broker.id)) {
     if (speculative_.FindPartition(id) != nullptr) plan.ElectIfLeaderless(id);

@@ -570,19 +570,6 @@ void LeadershipPlan::RemoveDemotedFollowers(BrokerId broker) {
   }
 }
 
-void LeadershipPlan::RemoveCutOffFromNewPartitions(BrokerId broker) {
-  for (const auto& [leader, unused] : image_.brokers()) {
-    if (!reports_.CannotReach(broker, leader)) continue;
-    for (const PartitionId& id : image_.PartitionsLedBy(leader)) {
-      const Partition& partition = Current(id);
-      if (partition.partition_epoch.value() == 0 && partition.leader == leader &&
-          partition.InIsr(broker) && ConditionOf(leader, partition) != Condition::kUnresponsive &&
-          CanSpareFollower(id))
-        RemoveFromIsr(id, broker);
-    }
-  }
-}
-
 bool LeadershipPlan::CanSpareFollower(const PartitionId& id) const {
   return Current(id).isr.size() > std::max<size_t>(MinimumOf(id), 1);
 }

@@ -103,9 +103,6 @@ class LeadershipPlan {
   void MoveLeadersIfImpaired(BrokerId broker);
   // Removes the demoted followers of `broker` from each ISR that can spare them.
   void RemoveDemotedFollowers(BrokerId broker);
-  // Removes `broker` from the ISR of new partitions whose leader it cannot reach. Otherwise each
-  // topic that is created during a network fault would first wait for this follower.
-  void RemoveCutOffFromNewPartitions(BrokerId broker);
   // Handles the permanent loss of the replicas in a directory. Each starts again, empty, in the
   // directory that `replacement` returns.
   void HandleLostDirectory(BrokerId broker, DirectoryId directory,

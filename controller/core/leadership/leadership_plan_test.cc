@@ -595,19 +595,6 @@ TEST_F(LeadershipPlanTest, ALeaderStaysAsLongAsOneFollowerCanReachIt) {
   }
 }
 
-TEST_F(LeadershipPlanTest, ANewPartitionDoesNotWaitForAFollowerThatIsCutOffFromItsLeader) {
-  Add(PartitionOn({1, 2, 3}));
-  v1::BrokerHeartbeat heartbeat;
-  heartbeat.add_unreachable_brokers(1);
-  for (const int follower : {2, 3}) {
-    reports_.Update(image_, BrokerId(follower), heartbeat, MonotonicTime());
-    LeadershipPlan plan(image_, reports_);
-    plan.RemoveCutOffFromNewPartitions(BrokerId(follower));
-    // If no follower reaches the leader, the followers stay, because one of them will lead.
-    EXPECT_EQ(After(plan).isr, follower == 2 ? Ids({1, 3}) : Ids({1, 2, 3}));
-  }
-}
-
 TEST_F(LeadershipPlanTest, AFullDiskDoesNotMoveTheLeadershipOutOfTheIsr) {
   Partition partition = PartitionOn({1, 2});
   partition.isr = Ids({1});

@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/data/config/topic_config.h"
 #include "common/data/metadata/topic_name.h"
 #include "controller/core/base/batch_builder.h"
 #include "controller/core/base/flush_policy.h"
@@ -47,9 +48,9 @@ absl::Status CheckCount(const MetadataImage& image, const Topic& topic, int64_t 
 
 }  // namespace
 
-Partition NewPartition(const MetadataImage& image, const std::vector<BrokerId>& brokers,
-                       bool is_placed_by_hand, const ConfigMap& configs,
-                       DirectoryChooser& directories) {
+Partition NewPartition(const MetadataImage& image, const ReplicaReports& reports,
+                       const std::vector<BrokerId>& brokers, bool is_placed_by_hand,
+                       const ConfigMap& configs, DirectoryChooser& directories) {
   Partition partition;
   partition.is_placed_by_hand = is_placed_by_hand && image.feature_level() >= kBalanceLevel;
   for (BrokerId id : brokers) {
@@ -58,6 +59,11 @@ Partition NewPartition(const MetadataImage& image, const std::vector<BrokerId>& 
     if (broker.IsEligible()) partition.isr.push_back(id);
   }
   partition.leader = partition.isr.front();
+  std::vector<BrokerId> connected = partition.isr;
+  std::erase_if(connected, [&](BrokerId id) { return reports.CannotReach(id, partition.leader); });
+  // If no follower reaches the leader, all of them stay, because one of them will take over.
+  if (connected.size() >= std::max<size_t>(EffectiveMinInsyncReplicas(configs, brokers.size()), 2))
+    partition.isr = std::move(connected);
   partition.flush_policy = WantedFlushPolicy(configs, partition);
   return partition;
 }
@@ -141,8 +147,8 @@ absl::StatusOr<Change<v1::CreatePartitionsResponse>> CreatePartitions(
     v1::MetadataRecord record;
     *record.mutable_partition() =
         ToRecord({topic->id, PartitionIndex(static_cast<int32_t>(present + i))},
-                 NewPartition(image, placed[i], !request.assignments().empty(), topic->configs,
-                              directories));
+                 NewPartition(image, reports, placed[i], !request.assignments().empty(),
+                              topic->configs, directories));
     builder.Add(std::move(record));
   }
   change.batches = builder.Take();

@@ -10,16 +10,19 @@
 #include "common/data/metadata/partition.h"
 #include "conclave/v1/admin.pb.h"
 #include "controller/core/base/change.h"
+#include "controller/core/base/replica_reports.h"
 #include "controller/core/placement/directory_chooser.h"
 
 namespace conclave::controller {
 
 // Returns a new partition with replicas on `brokers`. All of them must be registered, and at least
 // one must be eligible. Replicas on eligible brokers form the ISR, and the first of these is the
-// leader. `is_placed_by_hand` is true if the request has named the brokers.
-Partition NewPartition(const MetadataImage& image, const std::vector<BrokerId>& brokers,
-                       bool is_placed_by_hand, const ConfigMap& configs,
-                       DirectoryChooser& directories);
+// leader. Followers that cannot reach the leader begin outside the ISR if it can spare them, so
+// that producers need not wait for them. `is_placed_by_hand` is true if the request has named the
+// brokers.
+Partition NewPartition(const MetadataImage& image, const ReplicaReports& reports,
+                       const std::vector<BrokerId>& brokers, bool is_placed_by_hand,
+                       const ConfigMap& configs, DirectoryChooser& directories);
 
 // Checks the brokers that a request gives for partition `index`, which must have `replicas` of
 // them. Returns INVALID_REPLICA_ASSIGNMENT unless NewPartition() accepts them.

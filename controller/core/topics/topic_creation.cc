@@ -31,6 +31,7 @@ class TopicCreation {
   TopicCreation(const MetadataImage& image, const ReplicaReports& reports,
                 const v1::CreateTopicsRequest& request, Requester requester, Random& random)
       : image_(image),
+        reports_(reports),
         request_(request),
         requester_(requester),
         random_(random),
@@ -232,8 +233,8 @@ class TopicCreation {
     for (size_t i = 0; i < assignments.size(); ++i) {
       *records.add_records()->mutable_partition() =
           ToRecord({id, PartitionIndex(static_cast<int32_t>(i))},
-                   NewPartition(image_, assignments[i], !topic.assignments().empty(), in_effect,
-                                directories_));
+                   NewPartition(image_, reports_, assignments[i], !topic.assignments().empty(),
+                                in_effect, directories_));
     }
     const size_t bytes = records.ByteSizeLong();
     if (bytes_ + bytes > kMaxCreationBytes) {
@@ -247,6 +248,7 @@ class TopicCreation {
   }
 
   const MetadataImage& image_;
+  const ReplicaReports& reports_;
   const v1::CreateTopicsRequest& request_;
   const Requester requester_;
   Random& random_;

@@ -159,6 +159,20 @@ TEST_P(ImpairedLeaderScenario, AcknowledgementsResumeAtOnceAfterTheLeaderIsCutFr
   ExpectWholeAndNothingLost();
 }
 
+TEST_P(ImpairedLeaderScenario, ANewTopicDoesNotWaitForAFollowerThatIsCutFromItsLeader) {
+  cluster_.CutOff(kFirstBroker, kFirstBroker + 1, kFirstBroker + 2);
+  cluster_.RunFor(Duration::Seconds(8));
+  ASSERT_EQ(cluster_.CreateTopic("new", kPartitions, 3), "");
+  int acknowledged = 0;
+  for (int i = 0; i < kPartitions; ++i) {
+    cluster_.Produce(cluster_.LeaderOf("new", i), "new", i, {"first"}, v1::ACKS_ALL, kTimeout,
+                     [&](const absl::Status& status, const auto&) { acknowledged += status.ok(); });
+  }
+  EXPECT_TRUE(cluster_.RunUntil(Duration::Seconds(1), [&] { return acknowledged == kPartitions; }));
+  plane().wire().HealAll();
+  EXPECT_TRUE(cluster_.RunUntil(kTimeout, [this] { return cluster_.IsWhole("new"); }));
+}
+
 TEST_P(ImpairedLeaderScenario, AFollowerThatCannotWriteLeavesTheIsrUnlessTheMinimumNeedsIt) {
   const std::vector<int> followers = Others(cluster_.LeaderOf("t", 0));
   FillDisk(followers[0]);
