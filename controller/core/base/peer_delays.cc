@@ -11,6 +11,8 @@ namespace conclave::controller {
 namespace {
 
 constexpr Duration kMaxSampleAge = Duration::Seconds(10);
+// A sample counts until the same directory has one that is this much newer.
+constexpr Duration kSampleWindow = Duration::Seconds(3);
 // This much work in a second explains no delay, even on a hard disk.
 constexpr double kLightBytes = 8 << 20;
 constexpr double kLightReads = 100;
@@ -26,13 +28,21 @@ bool IsBusier(const PeerDelays::Load& own, const PeerDelays::Load& peer) {
 
 }  // namespace
 
+void PeerDelays::Add(DirectoryId directory, const Sample& sample) {
+  std::vector<Sample>& recent = samples_[directory];
+  std::erase_if(recent, [&](const Sample& old) { return sample.at - old.at >= kSampleWindow; });
+  recent.push_back(sample);
+}
+
 std::vector<Duration> PeerDelays::PeersOf(const Sample& sample) const {
   std::map<BrokerId, Duration> slowest;
-  for (const auto& [directory, peer] : samples_) {
-    if (peer.broker == sample.broker || sample.at - peer.at > kMaxSampleAge ||
-        IsBusier(sample.load, peer.load))
-      continue;
-    slowest[peer.broker] = std::max(slowest[peer.broker], peer.delay);
+  for (const auto& [directory, recent] : samples_) {
+    for (const Sample& peer : recent) {
+      if (peer.broker == sample.broker || sample.at - peer.at > kMaxSampleAge ||
+          IsBusier(sample.load, peer.load))
+        continue;
+      slowest[peer.broker] = std::max(slowest[peer.broker], peer.delay);
+    }
   }
   std::vector<Duration> delays;
   for (const auto& [broker, delay] : slowest) delays.push_back(delay);

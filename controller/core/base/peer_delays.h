@@ -25,15 +25,16 @@ class PeerDelays {
     MonotonicTime at;
   };
 
-  void Set(DirectoryId directory, const Sample& sample) { samples_[directory] = sample; }
+  void Add(DirectoryId directory, const Sample& sample);
 
   // Returns the delays of the other brokers in ascending order. Each broker counts with its slowest
-  // directory, because all may have two kinds of disks. Old samples and those with much less load
-  // do not count.
+  // directory, because all may have two kinds of disks. Each directory counts with the longest
+  // delay of its last seconds, because brokers report a common stall at different times. Old
+  // samples and those with much less load do not count.
   std::vector<Duration> PeersOf(const Sample& sample) const;
 
  private:
-  std::map<DirectoryId, Sample> samples_;
+  std::map<DirectoryId, std::vector<Sample>> samples_;
 };
 
 }  // namespace conclave::controller

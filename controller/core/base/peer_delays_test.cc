@@ -13,11 +13,11 @@ TEST(PeerDelaysTest, ComparesOnlyWithRecentPeersThatAreAsBusy) {
                               MonotonicTime() + Duration::Seconds(second)};
   };
   PeerDelays peers;
-  peers.Set(DirectoryId::FromRandom(1, 1), sample(1, 500));
+  peers.Add(DirectoryId::FromRandom(1, 1), sample(1, 500));
   EXPECT_EQ(peers.PeersOf(sample(1, 500)), std::vector<Duration>());
-  peers.Set(DirectoryId::FromRandom(1, 2), sample(2, 2, 8e6));
-  peers.Set(DirectoryId::FromRandom(1, 3), sample(3, 1));
-  peers.Set(DirectoryId::FromRandom(1, 4), sample(3, 40));
+  peers.Add(DirectoryId::FromRandom(1, 2), sample(2, 2, 8e6));
+  peers.Add(DirectoryId::FromRandom(1, 3), sample(3, 1));
+  peers.Add(DirectoryId::FromRandom(1, 4), sample(3, 40));
   EXPECT_EQ(peers.PeersOf(sample(1, 500)),
             (std::vector{Duration::Milliseconds(2), Duration::Milliseconds(40)}));
   EXPECT_EQ(peers.PeersOf(sample(1, 500, 10e6)), std::vector{Duration::Milliseconds(2)});

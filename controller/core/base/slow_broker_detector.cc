@@ -116,7 +116,7 @@ void SlowBrokerDetector::CollectVotes(BrokerId leader, bool without_sync,
     sample = {found->second.broker,
               std::max(sample.delay, Duration::Milliseconds(follower.acknowledgement_ms())),
               found->second.load, now};
-    peers.Set(found->first, sample);
+    peers.Add(found->first, sample);
   }
   const std::string what = absl::StrCat("its acknowledgements to broker ", leader.value());
   for (const auto& [id, sample] : samples) {
@@ -160,7 +160,7 @@ void SlowBrokerDetector::Measure(DirectoryId id, const v1::DelayReport& report,
         Duration::Milliseconds(sum.sync_ms()),
         {.synced_bytes = load.synced_bytes, .file_reads = load.file_reads},
         now};
-    syncs_.Set(id, sync);
+    syncs_.Add(id, sync);
     Count(Compare(syncs_, sync, "the syncs of its disk"), directory.syncs, directory, now);
   }
   const PeerDelays::Sample response{
@@ -168,7 +168,7 @@ void SlowBrokerDetector::Measure(DirectoryId id, const v1::DelayReport& report,
       Duration::Milliseconds(report.response_ms()),
       {.client_bytes = load.client_bytes, .synced_bytes = load.synced_bytes},
       now};
-  responses_.Set(id, response);
+  responses_.Add(id, response);
   Count(Compare(responses_, response, "its waits for the CPU or the network"), directory.responses,
         directory, now);
 }

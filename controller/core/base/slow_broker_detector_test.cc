@@ -78,6 +78,16 @@ TEST_F(SlowBrokerDetectorTest, DemotesOnlyOneOfTwoSlowBrokers) {
   EXPECT_EQ(After(1), "");
 }
 
+TEST_F(SlowBrokerDetectorTest, DemotesNobodyWhileAllDisksStallInTurns) {
+  for (int second = 0; second < 20; ++second) {
+    for (int id = 0; id < kCount; ++id)
+      reports_[id].mutable_shards(0)->set_sync_ms(id == 4 || id % 3 == second % 3 ? 300 : 1);
+    EXPECT_EQ(After(1), "");
+  }
+  for (int id = 0; id < 4; ++id) reports_[id].mutable_shards(0)->set_sync_ms(1);
+  EXPECT_EQ(After(9), "4");
+}
+
 TEST_F(SlowBrokerDetectorTest, SparesTheBusiestBroker) {
   reports_[2].set_response_ms(300);
   reports_[2].mutable_shards(0)->set_client_bytes(50 << 20);

@@ -121,7 +121,8 @@ def _measure_variants(context, rounds, rows, kafka):
     with contextlib.ExitStack() as stack:
         disks = []
         if {"volumes", "trouble"} & set(variants):
-            directory = Path(stack.enter_context(context.scratch("volumes")))
+            directory = Path(stack.enter_context(
+                trouble.volume_directory() if "trouble" in variants else context.scratch("volumes")))
             disks = [volumes.mount(stack, directory / f"disk-{broker}") for broker in (1, 2, 3)]
             if kafka:
                 kafka.move_data([disk / KAFKA for disk in disks])
@@ -139,8 +140,9 @@ def measure(context, rounds):
     if rows_of("volumes", "trouble"):
         volumes.check_possible()
     systems.client_program()
-    # Each cluster of Kafka serves several steps. The volumes come last, because Kafka cannot leave them.
-    for tls, steps in ((False, [rows_of("plain", "shards"), rows_of("volumes", "trouble")]), (True, [rows_of("tls")])):
+    # A cluster of Kafka may serve several steps. Volumes come last, because Kafka cannot leave them.
+    for tls, steps in ((False, [rows_of("plain", "shards"), rows_of("volumes")]), (False, [rows_of("trouble")]),
+                       (True, [rows_of("tls")])):
         names = list(dict.fromkeys("quiet" if variant == "trouble" else name
                                    for rows in steps for variant, name in rows if variant != "shards"))
         with context.attempt("The comparison" + " with TLS" * tls), contextlib.ExitStack() as stack:

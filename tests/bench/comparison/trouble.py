@@ -4,6 +4,7 @@ import contextlib
 import itertools
 import os
 import signal
+import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from threading import Event
 
@@ -11,6 +12,12 @@ from comparison import volumes
 
 # By then, the client has created its topic.
 BEGINS_AFTER_S = 4
+
+
+def volume_directory():
+    """Returns a temporary directory in memory for the images of the volumes. On the machine's one disk,
+    each stall of that disk would stop all three volumes at once."""
+    return tempfile.TemporaryDirectory(prefix="bench.", dir="/dev/shm")
 
 
 def _slow_disk(system, over):
