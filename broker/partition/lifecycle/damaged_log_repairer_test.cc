@@ -128,6 +128,21 @@ TEST_F(DamagedLogRepairerTest, KeepsTheDamagedLogUntilThisReplicaIsInSyncAgain) 
   EXPECT_EQ(world_.directory->ListQuarantine(DataDirectory::Quarantine::kDamaged)->size(), 0u);
 }
 
+TEST_F(DamagedLogRepairerTest, KeepsTheOldLogForGoodIfTheIncompleteCopyIsElected) {
+  logs_.SetJudge(std::bind_front(&PartitionRemover::FateOfDeleted, &remover_));
+  OpenDamagedLog();
+  Repair(State(2, {2}));
+  world_.Create(0);
+  Partition elected = State(1, {1});
+  elected.note = "unclean election of broker 1";
+  Apply(BatchOf().Change(PartitionWorld::Id(0).topic, 0, elected));
+  repair_.DeleteReplacedLogs();
+  world_.RunFor(Duration::Seconds(1));
+  EXPECT_EQ(world_.directory->ListQuarantine(DataDirectory::Quarantine::kStray)->size(), 1u);
+  EXPECT_EQ(remover_.FateOfDeleted(PartitionWorld::Id(0), /*is_due=*/true),
+            LogRemover::Fate::kKeep);
+}
+
 TEST_F(DamagedLogRepairerTest, OpensWhatIsLeftIfAnOperatorHasElectedThisReplica) {
   OpenDamagedLog();
   Repair(State(1, {1}));

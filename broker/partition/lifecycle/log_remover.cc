@@ -4,9 +4,20 @@
 
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/base/fs/file_system.h"
 #include "common/base/types/deletion_reason.h"
 
 namespace conclave::broker {
+namespace {
+
+void ReportKept(const absl::StatusOr<std::string>& path) {
+  LOG_IF(ERROR, !path.ok()) << "cannot move an old log to stray/: " << Describe(path.status());
+  LOG_IF(WARNING, path.ok())
+      << "the broker keeps an old log as " << *path
+      << ", because its partition has no leader, or one that may lack records";
+}
+
+}  // namespace
 
 absl::Status LogRemover::FindQuarantinedLogs(const ShardScope& shard) {
   executor_.CheckCurrent();
@@ -95,7 +106,14 @@ void LogRemover::DeleteReplacedLogs(const std::function<bool(const PartitionId&)
       ++it;
       continue;
     }
-    DeleteAfter(Duration(), Folder::kDamaged, it->second);
+    if (judge_(it->first, /*is_due=*/true) == Fate::kDelete) {
+      DeleteAfter(Duration(), Folder::kDamaged, it->second);
+    } else {
+      background_.Post([directory = directory_, log = *it] {
+        const std::string path = JoinPath(JoinPath(directory->path(), "damaged"), log.second);
+        ReportKept(directory->MoveToQuarantine(path, log.first, Folder::kStray));
+      });
+    }
     it = damaged_.erase(it);
   }
 }
@@ -124,12 +142,8 @@ void LogRemover::Review(const std::string& name) {
   if (fate == Fate::kDelete) {
     DeleteAfter(Duration(), Folder::kDeleted, name);
   } else {
-    background_.Post([directory = directory_, name] {
-      const auto kept = directory->KeepDeletedLog(name);
-      LOG_IF(ERROR, !kept.ok()) << "cannot move an old log to stray/: " << Describe(kept.status());
-      LOG_IF(WARNING, kept.ok()) << "the broker keeps the old log of a moved replica as " << *kept
-                                 << ", because its partition has no leader now";
-    });
+    background_.Post(
+        [directory = directory_, name] { ReportKept(directory->KeepDeletedLog(name)); });
   }
   deleted_.erase(found);
 }

@@ -19,8 +19,9 @@ void PartitionRemover::Remove(const PartitionId& id, Folder folder) {
     prepare = replica->log().PrepareRemoval(/*must_sync=*/folder == Folder::kStray);
     directory = replica->log().directory();
     // If a reassignment was still copying this replica, nobody needs the incomplete copy, and its
-    // disk space may be needed at once.
-    delete_now = replica->metadata().is_being_added;
+    // disk space may be needed at once. That is not true if the source of the copy has failed.
+    delete_now = replica->metadata().is_being_added &&
+                 FateOfDeleted(id, /*is_due=*/true) == LogRemover::Fate::kDelete;
   } else if (const DamagedLog* damaged = partitions_.FindDamagedLog(id)) {
     directory = damaged->directory;
   } else {
@@ -88,8 +89,12 @@ LogRemover::Fate PartitionRemover::FateOfDeleted(const PartitionId& id, bool is_
   if (partition == nullptr && !purged.Contains(id.topic) &&
       purged.in_order().size() < PurgedTopics::kMaxRemembered)
     return is_due ? Fate::kKeep : Fate::kWait;
-  if (partition == nullptr || partition->leader != kNoBroker)
+  if (partition == nullptr) return is_due ? Fate::kDelete : Fate::kWait;
+  if (partition->leader != kNoBroker) {
+    // A leader with a note may lack records, for example after an unclean election.
+    if (!partition->note.empty()) return Fate::kKeep;
     return is_due ? Fate::kDelete : Fate::kWait;
+  }
   const bool may_return = std::ranges::any_of(partition->replicas, [&](const auto& replica) {
     const Broker* broker = image_.FindBroker(replica.broker);
     return partition->IsElectable(replica.broker) && broker != nullptr &&

@@ -227,7 +227,8 @@ std::optional<BrokerId> LeadershipPlan::UncleanCandidate(const PartitionId& id,
     const BrokerId broker = replica.broker;
     if (!IsEligible(broker, partition)) continue;
     if (partition.IsBeingAdded(broker)) {
-      if (!added && may_be_added) added = broker;
+      if (may_be_added && (!added || reports_.EndOf(*added, id) < reports_.EndOf(broker, id)))
+        added = broker;
     } else if (reports_.IsDamaged(broker, id)) {
       if (!damaged) damaged = broker;
     } else if (!best || reports_.EndOf(*best, id) < reports_.EndOf(broker, id)) {

@@ -23,14 +23,16 @@ int32_t Skip(int32_t epoch) {
 }
 
 void AwaitAllReplicas(Partition& partition) {
+  partition.leader_epoch = LeaderEpoch(Skip(partition.leader_epoch.value()));
+  partition.partition_epoch = PartitionEpoch(Skip(partition.partition_epoch.value()));
+  // The partition has lost all its complete replicas, so it must still wait for an operator.
+  if (partition.isr.empty() && partition.elr.empty() && partition.stopped_uncleanly.empty()) return;
   partition.leader = kNoBroker;
   partition.isr.clear();
   partition.elr.clear();
   partition.stopped_uncleanly.clear();
   for (const PartitionReplica& replica : partition.replicas)
     partition.stopped_uncleanly.push_back(replica.broker);
-  partition.leader_epoch = LeaderEpoch(Skip(partition.leader_epoch.value()));
-  partition.partition_epoch = PartitionEpoch(Skip(partition.partition_epoch.value()));
   partition.note = RecoveryNote();
 }
 

@@ -48,6 +48,22 @@ class RecoveryTest : public testing::Test, public CoreHarness {
   uint64_t recoveries_ = 0;
 };
 
+TEST_F(RecoveryTest, APartitionThatHasLostRecordsStillWaitsForAnOperator) {
+  MetadataContents contents = core.committed().contents();
+  for (auto& [id, topic] : contents.topics.Edit()) {
+    Partition& partition = topic.Edit().partitions.Edit(0);
+    partition.leader = kNoBroker;
+    partition.isr.clear();
+    partition.note = "possible loss";
+  }
+  core.Deactivate();
+  core.Restore(*MetadataImage::FromSnapshot(contents.ToSnapshot().SerializeAsString()));
+  Recover();
+  for (const int broker : {1, 2, 3}) Report(broker, 0, 10);
+  EXPECT_EQ(Show(topic_), "none/1000000 []");
+  EXPECT_EQ(P(topic_).note, "possible loss");
+}
+
 TEST_F(RecoveryTest, TheReplicaWithTheMostRecordsLeadsOnceAllHaveReported) {
   Recover();
   Report(1, 0, 90);
