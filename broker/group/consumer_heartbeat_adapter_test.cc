@@ -164,6 +164,18 @@ TEST_F(ConsumerHeartbeatAdapterTest, APatternFollowsTheTopicsWithoutCommittingOf
   EXPECT_TRUE(harness.coordinator->committed().Find("g")->offsets.empty());
 }
 
+TEST_F(ConsumerHeartbeatAdapterTest, OnlyAMemberWithAPatternAlwaysGetsItsAssignment) {
+  a.Poll();
+  a.Poll();
+  EXPECT_FALSE(a.last.has_assignment());
+  v1::ConsumerHeartbeatRequest request = a.Request();
+  request.set_topic_pattern("t.*");
+  a.Send(request);
+  a.Acknowledge();
+  a.Poll();
+  EXPECT_EQ(a.last.assignment().topics_size(), 1);
+}
+
 TEST_F(ConsumerHeartbeatAdapterTest, AnOlderEpochMayCommitOnlyItsOwnPartitions) {
   a.Poll();
   const int32_t old_epoch = a.epoch;

@@ -196,6 +196,14 @@ void GroupCleaner::ExpireGroups(Now now) {
   }
 }
 
+void GroupCleaner::NoteReaders(const std::string& name, Now now) {
+  const Group* group = runtime_.speculative().Find(name);
+  const auto is_unread = [](const auto& entry) { return entry.second.unread_since.has_value(); };
+  if (group != nullptr && members_.Count(name) > 0 &&
+      std::ranges::any_of(group->offsets, is_unread))
+    ExpireUnreadOffsets(name, now);
+}
+
 // The retention begins when no member reads the topic, and not at the last commit as in Kafka.
 // Otherwise a short restart of a quiet topic's only reader would delete its offsets.
 void GroupCleaner::ExpireUnreadOffsets(const std::string& name, Now now) {

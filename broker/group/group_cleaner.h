@@ -31,6 +31,9 @@ class GroupCleaner {
   // Removes everything that has expired. Call this after loading, and at next_expiry_check().
   void ExpireGroups(Now now);
   MonotonicTime next_expiry_check() const { return next_expiry_check_; }
+  // Ends the retention of offsets whose topic has a reader again. Call this when a client fetches
+  // offsets, because a reader may leave before the next check.
+  void NoteReaders(const std::string& name, Now now);
 
  private:
   // Removes a group and returns the number of its committed offsets.

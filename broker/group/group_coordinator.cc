@@ -74,7 +74,9 @@ void GroupCoordinator::ForgetUnusedPatterns() {
 
 void GroupCoordinator::FetchOffsets(RequestId request, const v1::FetchOffsetsRequest& fetch,
                                     Now now) {
-  if (AcceptRequest(request, now)) StartRead({request, fetch});
+  if (!AcceptRequest(request, now)) return;
+  cleaner_.NoteReaders(fetch.group(), now);
+  StartRead({request, fetch});
 }
 
 void GroupCoordinator::DescribeGroups(RequestId request, const v1::DescribeGroupsRequest& describe,

@@ -78,6 +78,16 @@ TEST_F(UnreadOffsetsTest, TheRetentionBeginsWithTheEndOfTheSubscriptionAndSurviv
   EXPECT_EQ(Read("t", 0), 1);
 }
 
+TEST_F(UnreadOffsetsTest, AReaderBetweenTwoChecksEndsTheRetention) {
+  Subscribe({"t"});
+  WaitDays(6);
+  Subscribe({"t", "old"});
+  EXPECT_EQ(Read("old", 0), 2);
+  Subscribe({"t"});
+  WaitDays(6);
+  EXPECT_EQ(Read("old", 0), 2);
+}
+
 TEST_F(UnreadOffsetsTest, ANewSubscriptionEndsTheRetention) {
   Subscribe({"t"});
   WaitDays(6);
