@@ -68,6 +68,21 @@ TEST_F(GroupConsumerPartsTest, HeldPartitionsCommitOnlyConsumedRecords) {
   EXPECT_EQ(held_.AddToCommit(true, request).at(name_), Offset(4));
 }
 
+TEST_F(GroupConsumerPartsTest, CommitsTheSameOffsetAgainAfterATruncation) {
+  held_.NoteCommitted(name_, Offset(4), held_.generation());
+  ConsumerEvent truncation;
+  truncation.kind = ConsumerEvent::Kind::kTruncated;
+  truncation.partition = name_;
+  truncation.to = Offset(3);
+  held_.HandleEvent(truncation);
+  RecordView record;
+  record.offset = Offset(3);
+  held_.NoteReturned({name_, {record}, Offset(4), {}});
+  held_.CountAsConsumed();
+  v1::CommitOffsetsRequest request;
+  EXPECT_EQ(held_.AddToCommit(true, request), (HeldPartitions::Offsets{{name_, Offset(4)}}));
+}
+
 TEST_F(GroupConsumerPartsTest, CommitQueueSendsOneCommitAtATime) {
   held_.CountAsConsumed();
   std::vector<int> ended;

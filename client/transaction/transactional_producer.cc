@@ -73,6 +73,7 @@ void TransactionalProducer::Finish(State state, absl::Status result, Done done) 
 
 void TransactionalProducer::Adopt(const absl::StatusOr<v1::TransactionalProducer>& result) {
   is_epoch_usable_ = result.ok();
+  if (ErrorCodeOf(result.status()) == v1::PRODUCER_FENCED) fence_ = result.status();
   if (!result.ok()) return;
   identity_ = *result;
   producer_.SetEpoch(ProducerId(result->producer_id()),
@@ -89,6 +90,7 @@ void TransactionalProducer::Begin(Done done) {
                                             : "a transaction is open; commit or abort it first"),
         std::move(done));
   }
+  if (!fence_.ok()) return Finish(State::kIdle, fence_, std::move(done));
   ++transaction_;
   may_have_committed_ = false;
   {

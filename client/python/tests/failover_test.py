@@ -42,6 +42,23 @@ class SilentBrokerTest(ClusterCase):
             pause(node["pid"])
             exchange(1)
 
+    def test_a_member_returns_no_records_while_its_coordinator_is_silent(self):
+        topic, events = self.create(records=2), []
+        member = self.enterContext(GroupConsumer(
+            self.bootstrap, topic, [topic], reset="earliest", session_timeout=4, auto_commit=False,
+            on_event=lambda event: events.append(str(event.error))))
+        self.assertEqual(len(member.poll(TIMEOUT_S, 1)), 1)
+        pids = [self.cluster.node(f"broker-{number}")["pid"] for number in (1, 2, 3)]
+        try:
+            for pid in pids:
+                pause(pid)
+            wait_until(lambda: any("returns no records" in it for it in events), "it has stopped")
+            self.assertEqual(member.poll(0.1), [])
+        finally:
+            for pid in pids:
+                os.kill(pid, signal.SIGCONT)
+        self.assertNotEqual(member.poll(TIMEOUT_S), [])
+
     def test_a_missing_partition_does_not_look_like_an_empty_one(self):
         topic = self.create()
         events = []

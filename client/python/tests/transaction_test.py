@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import itertools
 import datetime
 import gc
 import os
@@ -353,6 +354,20 @@ class TransactionTest(ClusterCase):
         moved, = wait_until(new.assignment, "the new member has a partition")
         wait_until(lambda: new.position(moved) == 3, "the new member continues after the records")
         self.assertEqual(sorted(self.values(target)), sorted(numbers(3) * 2))
+
+    def test_a_transaction_of_an_iteration_holds_all_its_partitions(self):
+        topic = self.create(2, records=3)
+        old = self.member(topic, rebalance_timeout=3)
+        wait_until(lambda: [old.position(name) for name in old.assignment()] == [0, 0],
+                   "the member reads both partitions")
+        producer = self.producer(consumer=old)
+        producer.begin()
+        list(itertools.islice(old, 6))
+        # This member needs both partitions, because the old one subscribes to another topic.
+        old.subscribe([self.create(suffix="2")])
+        self.read(self.member(topic), 6)
+        with self.assertCode(ErrorCode.STALE_MEMBER_EPOCH, f"has lost {topic}-0, {topic}-1"):
+            producer.commit()
 
     def test_a_rebalance_goes_on_after_an_abort(self):
         old, new, producer, _ = self.begin_rebalance()

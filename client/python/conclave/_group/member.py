@@ -252,7 +252,8 @@ class GroupMember:
         for first, last in runs:
             held = self._held[TopicPartition(last.topic, last.partition)]
             held.received = last.offset + 1
-            if not one_by_one:
+            # The records of a transactional member stay outstanding until the transaction ends.
+            if not one_by_one or self._options.transactional:
                 held.outstanding = True
                 # The member must commit the position at which the reset policy started, even if
                 # these records are never consumed. Otherwise the policy could choose another
@@ -294,7 +295,8 @@ class GroupMember:
     def _position_changed(self, event: ConsumerEvent) -> None:
         held = self._held.get(event.partition)
         if event.kind == "truncated" and held is not None:
-            held.received = None
+            # The committed offset belongs to the old log, so the same number is a new position.
+            held.received = held.committed = None
             # A higher offset would skip the records that replace the lost ones.
             if held.consumed is not None:
                 held.consumed = min(held.consumed, event.to_offset)
@@ -312,6 +314,13 @@ class GroupMember:
 
     def on_lost(self, why: ConclaveError) -> None:
         self._drop(why)
+
+    def on_silence(self, why: ConclaveError) -> None:
+        self.reader.begin_suspension()
+        self._report(GroupEvent("trouble", tuple(self._held), error=why))
+
+    def on_silence_ended(self) -> None:
+        self.reader.end_suspension()
 
     def on_refused(self, why: ConclaveError) -> None:
         self._refusal = why

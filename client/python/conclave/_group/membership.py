@@ -60,6 +60,13 @@ class Owner(Protocol):
         """Called when the member has lost its membership. It owns no partitions any more, and joins
         again under a new member id."""
 
+    def on_silence(self, why: ConclaveError) -> None:
+        """Called when the coordinator has been silent for so long that it may remove the member.
+        The member must return no records until on_silence_ended()."""
+
+    def on_silence_ended(self) -> None:
+        """Called when the coordinator answers again, or when the membership ends."""
+
     def on_refused(self, why: ConclaveError) -> None:
         """Called when the coordinator refuses the member. It does not retry until subscribe() is
         called."""
@@ -99,9 +106,12 @@ class Membership:
         self._hurry = Signal()
         self._left = Signal()
         self._leave_error: ConclaveError | None = None
+        self._silence_timer: asyncio.TimerHandle | None = None
+        self._is_silent = False
         self._begin_incarnation()
 
     def _begin_incarnation(self) -> None:
+        self._end_silence()
         self.member_id = str(uuid.uuid4())
         self.member_epoch = 0
         """0 until the coordinator has accepted the member."""
@@ -263,12 +273,30 @@ class Membership:
         self.member_epoch = message.member_epoch
         if message.heartbeat_interval_ms > 0:
             self._heartbeat_interval = message.heartbeat_interval_ms / 1000
+        self._end_silence()
+        # The member stops a little early, because the coordinator has begun to count before it.
+        self._silence_timer = asyncio.get_running_loop().call_later(
+            self._options.session_timeout * 0.9, self._begin_silence)
         if message.HasField("assignment"):
             # A topic without a name was deleted. The coordinator will remove it.
             self._owner.on_assigned(
                 {TopicPartition(topic.topic, partition): topic.topic_id
                  for topic in message.assignment.topics if topic.topic
                  for partition in topic.partitions}, message.reason)
+
+    def _begin_silence(self) -> None:
+        self._is_silent = True
+        self._owner.on_silence(ConclaveError(
+            ErrorCode.REQUEST_TIMED_OUT,
+            f"the coordinator of group {self._caller.group} does not answer, and may give the "
+            "partitions to other members; this member returns no records until it answers"))
+
+    def _end_silence(self) -> None:
+        if self._silence_timer is not None:
+            self._silence_timer.cancel()
+        if self._is_silent:
+            self._is_silent = False
+            self._owner.on_silence_ended()
 
     def _handle_end(self, endpoint: str, error: ConclaveError | None) -> None:
         log.debug("the member stream of group %s at %s ended: %s", self._caller.group, endpoint,

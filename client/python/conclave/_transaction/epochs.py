@@ -6,6 +6,7 @@ from typing import Any
 
 from conclave._produce.batch import ProducerIdentity
 from conclave._transaction.coordinator import TransactionCaller
+from conclave.errors import ConclaveError, ErrorCode
 
 
 class Epochs:
@@ -20,6 +21,8 @@ class Epochs:
         self._identity: ProducerIdentity | None = None
         # False if the coordinator may have another epoch, or an open transaction that is given up.
         self._is_usable = False
+        # The coordinator forgets an idle id, and would then take this producer for a new instance.
+        self._fence: str | None = None
 
     async def begin(self) -> ProducerIdentity:
         """Returns the identity for a new transaction. The first call fences earlier instances."""
@@ -39,7 +42,15 @@ class Epochs:
 
     async def _ask(self, method: str, **fields: Any) -> ProducerIdentity:
         self._is_usable = False
-        response = await self._caller.ask(method, self._retry_timeout, **self.fields(), **fields)
+        if self._fence is not None:
+            raise ConclaveError(ErrorCode.PRODUCER_FENCED, self._fence)
+        try:
+            response = await self._caller.ask(method, self._retry_timeout, **self.fields(),
+                                              **fields)
+        except ConclaveError as error:
+            if error.code is ErrorCode.PRODUCER_FENCED:
+                self._fence = error.message
+            raise
         self._identity = ProducerIdentity(response.producer_id, response.producer_epoch)
         self._is_usable = True
         return self._identity
