@@ -9,16 +9,29 @@
 
 namespace conclave::tools {
 
+namespace {
+
+std::optional<ListedOffset> ParseListedOffset(const std::string& text) {
+  const std::vector<std::string> parts = absl::StrSplit(text, absl::MaxSplits('@', 1));
+  int64_t offset = 0;
+  int32_t epoch = 0;
+  if (!absl::SimpleAtoi(parts[0], &offset) || offset < 0) return std::nullopt;
+  if (parts.size() == 1) return ListedOffset{Offset(offset)};
+  if (!absl::SimpleAtoi(parts[1], &epoch) || epoch < 0) return std::nullopt;
+  return ListedOffset{Offset(offset), LeaderEpoch(epoch)};
+}
+
+}  // namespace
+
 std::optional<OffsetList> ParseOffsetList(std::string_view text) {
   OffsetList list;
   const std::vector<std::string> items = absl::StrSplit(std::string(text), ',');
   for (const std::string& item : items) {
     const std::pair<std::string, std::string> parts = absl::StrSplit(item, absl::MaxSplits(':', 1));
     int32_t partition = 0;
-    int64_t offset = 0;
-    if (!absl::SimpleAtoi(parts.first, &partition) || !absl::SimpleAtoi(parts.second, &offset) ||
-        partition < 0 || offset < 0 ||
-        !list.emplace(PartitionIndex(partition), Offset(offset)).second) {
+    const std::optional<ListedOffset> offset = ParseListedOffset(parts.second);
+    if (!absl::SimpleAtoi(parts.first, &partition) || partition < 0 || !offset ||
+        !list.emplace(PartitionIndex(partition), *offset).second) {
       return std::nullopt;
     }
   }
@@ -31,11 +44,13 @@ std::vector<std::string> UndoCommands(const std::string& group, const std::strin
   std::string removed;
   for (const auto& [partition, offset] : changed) {
     const auto old = before.find(partition);
-    if (old == before.end() || old->second < Offset(0)) {
+    if (old == before.end() || old->second.offset < Offset(0)) {
       absl::StrAppend(&removed, " --partition ", partition.value());
-    } else if (old->second != offset) {
+    } else if (old->second.offset != offset.offset ||
+               (old->second.epoch && old->second != offset)) {
       absl::StrAppend(&restored, restored.empty() ? " --to " : ",", partition.value(), ":",
-                      old->second.value());
+                      old->second.offset.value());
+      if (old->second.epoch) absl::StrAppend(&restored, "@", old->second.epoch->value());
     }
   }
   const std::string names = absl::StrCat(ShellWord(group), " ", ShellWord(topic));

@@ -11,10 +11,17 @@
 
 namespace conclave::tools {
 
-using OffsetList = std::map<PartitionIndex, Offset>;
+struct ListedOffset {
+  Offset offset;
+  // With this leader epoch, a consumer notices that the log was truncated below the offset.
+  std::optional<LeaderEpoch> epoch = std::nullopt;
 
-// Parses a text such as "0:120,1:87". Returns nullopt for any other form, for a negative number,
-// and for a partition that occurs twice.
+  bool operator==(const ListedOffset&) const = default;
+};
+using OffsetList = std::map<PartitionIndex, ListedOffset>;
+
+// Parses a text such as "0:120,1:87@3", in which 3 is a leader epoch. Returns nullopt for any other
+// form, for a negative number, and for a partition that occurs twice.
 std::optional<OffsetList> ParseOffsetList(std::string_view text);
 
 // Returns the commands that undo a change of the `changed` partitions. `before` has the

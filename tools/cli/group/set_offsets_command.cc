@@ -94,13 +94,16 @@ absl::StatusOr<GroupNow> FindGroup(AdminSession& session, const SetOffsetsArgume
     ASSIGN_OR_RETURN(const auto progress, session.DescribeShareOffsets(arguments.group));
     for (const v1::SharePartitionDescription& each : progress.partitions()) {
       if (each.topic() == arguments.topic && each.has_start_offset())
-        now.committed[PartitionIndex(each.partition())] = Offset(each.start_offset());
+        now.committed[PartitionIndex(each.partition())] = {Offset(each.start_offset())};
     }
     return now;
   }
   for (const v1::CommittedOffset& offset : group->offsets()) {
     if (offset.topic() != arguments.topic || !offset.has_offset()) continue;
-    now.committed[PartitionIndex(offset.partition())] = Offset(offset.offset());
+    ListedOffset& committed = now.committed[PartitionIndex(offset.partition())];
+    committed.offset = Offset(offset.offset());
+    if (offset.has_leader_epoch() && offset.leader_epoch() >= 0)
+      committed.epoch = LeaderEpoch(offset.leader_epoch());
   }
   return now;
 }
@@ -114,25 +117,30 @@ absl::StatusOr<OffsetList> FindTargets(const SetOffsetsArguments& arguments, con
                          .high_watermark = log.high_watermark.value(),
                          .no_skip = arguments.no_skip,
                          .is_undo = !arguments.list.empty()};
-    if (!absl::SimpleAtoi(arguments.to, &reset.target))
-      reset.target = (reset.is_undo ? arguments.list.at(partition) : log.offset).value();
-    if (group.committed.contains(partition))
-      reset.committed = group.committed.at(partition).value();
+    const ListedOffset asked =
+        reset.is_undo ? arguments.list.at(partition) : ListedOffset{log.offset};
+    if (!absl::SimpleAtoi(arguments.to, &reset.target)) reset.target = asked.offset.value();
+    std::optional<LeaderEpoch> epoch = asked.epoch;
+    if (const auto old = group.committed.find(partition); old != group.committed.end()) {
+      reset.committed = old->second.offset.value();
+      // With a newer epoch, the group would skip the records that have replaced truncated ones.
+      if (arguments.no_skip && old->second.epoch) epoch = old->second.epoch;
+    }
     ASSIGN_OR_RETURN(const int64_t offset, OffsetAfter(reset));
-    targets[partition] = Offset(offset);
+    targets[partition] = {Offset(offset), epoch.value_or(log.leader_epoch)};
   }
   return targets;
 }
 
 absl::Status Commit(AdminSession& session, const SetOffsetsArguments& arguments,
-                    const GroupNow& group, const LeaderAnswers& logs, const OffsetList& targets) {
+                    const GroupNow& group, const OffsetList& targets) {
   std::vector<v1::OffsetCommit> offsets;
   for (const auto& [partition, target] : targets) {
     v1::OffsetCommit& offset = offsets.emplace_back();
     offset.set_topic(arguments.topic);
     offset.set_partition(partition.value());
-    offset.set_offset(target.value());
-    offset.set_leader_epoch(logs.at(partition).leader_epoch.value());
+    offset.set_offset(target.offset.value());
+    offset.set_leader_epoch(target.epoch->value());
   }
   if (group.is_share) {
     v1::ResetShareOffsetsRequest request;
@@ -155,11 +163,11 @@ void PrintNewOffsets(const Globals& globals, const SetOffsetsArguments& argument
     const bool known = old != group.committed.end();
     offsets.Add({{"topic", arguments.topic},
                  {"partition", partition.value()},
-                 {"before", known ? Json(old->second.value()) : Json(nullptr)},
-                 {"committed", target.value()}});
+                 {"before", known ? Json(old->second.offset.value()) : Json(nullptr)},
+                 {"committed", target.offset.value()}});
     rows.push_back({arguments.topic, std::to_string(partition.value()),
-                    known ? std::to_string(old->second.value()) : "-",
-                    std::to_string(target.value())});
+                    known ? std::to_string(old->second.offset.value()) : "-",
+                    std::to_string(target.offset.value())});
   }
   Json undo = Json::Array();
   std::string undo_text;
@@ -196,7 +204,7 @@ int SetOffsets(const Globals& globals, const SetOffsetsArguments& arguments) {
     const auto targets = FindTargets(arguments, *before, logs);
     if (!targets.ok()) return Report(targets.status());
     if (!arguments.dry_run) {
-      const absl::Status committed = Commit(session, arguments, *before, logs, *targets);
+      const absl::Status committed = Commit(session, arguments, *before, *targets);
       if (!committed.ok()) return Report(committed);
     }
     PrintNewOffsets(globals, arguments, *before, *targets);
@@ -230,7 +238,7 @@ void AddSetOffsets(Command& offsets, const Globals& globals, Run& run) {
                    ->AddOption("--to", arguments->to,
                                "Offset at which the group continues in each partition, or "
                                "earliest, or latest. A list such as 0:120,1:87 gives "
-                               "partitions their own offsets")
+                               "partitions their own offsets; 1:87@3 also gives a leader epoch")
                    ->Transform(&ToKafkaPosition)
                    ->Check(Position());
   Option* timestamp = command

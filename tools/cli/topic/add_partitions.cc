@@ -40,6 +40,10 @@ int AddPartitions(const Globals& globals, const std::string& topic, int32_t part
     }
     const auto response = session.Call(&client::AdminClient::CreatePartitions, std::move(request));
     if (!response.ok()) return ReportTopicError(globals, topic, response.status());
+    std::cerr
+        << "conclave: consumers that start at the latest offset may skip the first records of the "
+           "new partitions. With auto.offset.reset=latest, even a running Kafka consumer does"
+        << std::endl;
     const int exit_code =
         validate_only ? int{kDone} : WaitForNewPartitions(session, globals, {topic});
     if (globals.json()) {
