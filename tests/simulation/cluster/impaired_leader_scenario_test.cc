@@ -161,7 +161,8 @@ TEST_P(ImpairedLeaderScenario, AcknowledgementsResumeAtOnceAfterTheLeaderIsCutFr
 
 TEST_P(ImpairedLeaderScenario, ANewTopicDoesNotWaitForAFollowerThatIsCutFromItsLeader) {
   cluster_.CutOff(kFirstBroker, kFirstBroker + 1, kFirstBroker + 2);
-  cluster_.RunFor(Duration::Seconds(8));
+  // A follower reports an unreachable leader only after its stream and several probes have failed.
+  cluster_.RunFor(kTimeout);
   ASSERT_EQ(cluster_.CreateTopic("new", kPartitions, 3), "");
   int acknowledged = 0;
   for (int i = 0; i < kPartitions; ++i) {
