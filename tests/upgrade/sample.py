@@ -10,6 +10,8 @@ NODES = ("controller", "broker")
 RECORDS = [f"key-{number % 7}:value-{number}" for number in range(60)]
 # The broker is killed after these, so that its journal has them.
 LAST_RECORDS = [f"last-{number}:value" for number in range(5)]
+# The kept directories grow older each day, but their offsets and records must stay.
+_NO_EXPIRY = ["offsets.retention.minutes=52596000", "log.retention.check.interval.ms=86400000"]
 
 
 class SampleCluster(ClusterBase):
@@ -23,7 +25,7 @@ class SampleCluster(ClusterBase):
     def start(self, stderr=None):
         settings = {"controller": ["node.id=1", f"listener={self.host}:7300", f"http.listener={self.host}:7380"],
                     "broker": ["broker.id=1", f"listener={self.host}:7400", f"http.listener={self.host}:7480",
-                               f"controllers={self.host}:7300"]}
+                               f"controllers={self.host}:7300", *_NO_EXPIRY]}
         for node in NODES:
             options = [f"--set={each}" for each in settings[node] + [f"data.dir={os.path.join(self.directory, node)}"]]
             self.processes[node] = subprocess.Popen([self.programs[f"conclave-{node}"], *options],
