@@ -99,7 +99,7 @@ bool HeldPartitions::HandleEvent(const ConsumerEvent& event) {
   held->second.returned.reset();
   RememberEpoch(consumer_, event.partition, held->second.epoch);
   if (!is_reset) {
-    // The committed offset belongs to the old log, so the same number is a new position.
+    // After a truncation, the next commit must store its leader epoch, even for the same offset.
     held->second.committed.reset();
     // With the new epoch, a higher offset would skip the records that replace the lost ones.
     if (held->second.consumed > event.to) held->second.consumed = event.to;

@@ -126,8 +126,8 @@ class TransactionalProducer {
   // True if the next transaction can use the current producer epoch. False if the coordinator may
   // have another epoch, or an open transaction that this producer has abandoned.
   bool is_epoch_usable_ = false;
-  // Keeps PRODUCER_FENCED for good. The coordinator forgets an idle id, and would then take this
-  // producer for a new instance.
+  // Remembers the error PRODUCER_FENCED. The coordinator forgets an idle id, and would then take
+  // this producer for a new instance.
   absl::Status fence_;
   // Counts the transactions, so that late answers are ignored.
   uint64_t transaction_ = 0;

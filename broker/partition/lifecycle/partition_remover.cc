@@ -19,7 +19,7 @@ void PartitionRemover::Remove(const PartitionId& id, Folder folder) {
     prepare = replica->log().PrepareRemoval(/*must_sync=*/folder == Folder::kStray);
     directory = replica->log().directory();
     // If a reassignment was still copying this replica, nobody needs the incomplete copy, and its
-    // disk space may be needed at once. That is not true if the source of the copy has failed.
+    // disk space may be needed at once. The broker keeps the copy if its source has failed.
     delete_now = replica->metadata().is_being_added &&
                  FateOfDeleted(id, /*is_due=*/true) == LogRemover::Fate::kDelete;
   } else if (const DamagedLog* damaged = partitions_.FindDamagedLog(id)) {
@@ -91,7 +91,7 @@ LogRemover::Fate PartitionRemover::FateOfDeleted(const PartitionId& id, bool is_
     return is_due ? Fate::kKeep : Fate::kWait;
   if (partition == nullptr) return is_due ? Fate::kDelete : Fate::kWait;
   if (partition->leader != kNoBroker) {
-    // A leader with a note may lack records, for example after an unclean election.
+    // The controller's note on a partition warns that the leader may lack records.
     if (!partition->note.empty()) return Fate::kKeep;
     return is_due ? Fate::kDelete : Fate::kWait;
   }

@@ -123,7 +123,7 @@ absl::StatusOr<OffsetList> FindTargets(const SetOffsetsArguments& arguments, con
     std::optional<LeaderEpoch> epoch = asked.epoch;
     if (const auto old = group.committed.find(partition); old != group.committed.end()) {
       reset.committed = old->second.offset.value();
-      // With a newer epoch, the group would skip the records that have replaced truncated ones.
+      // The group needs its old leader epoch to notice that the log was truncated.
       if (arguments.no_skip && old->second.epoch) epoch = old->second.epoch;
     }
     ASSIGN_OR_RETURN(const int64_t offset, OffsetAfter(reset));

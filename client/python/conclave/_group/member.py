@@ -295,7 +295,7 @@ class GroupMember:
     def _position_changed(self, event: ConsumerEvent) -> None:
         held = self._held.get(event.partition)
         if event.kind == "truncated" and held is not None:
-            # The committed offset belongs to the old log, so the same number is a new position.
+            # The next commit must store its leader epoch, even if the offset is the same.
             held.received = held.committed = None
             # A higher offset would skip the records that replace the lost ones.
             if held.consumed is not None:
