@@ -83,6 +83,20 @@ TEST(RaftDiskLoss, EntriesOnALostDiskAreNotCounted) {
   for (int id : {1, 2, 3}) EXPECT_GE(c.core(id).commit_index(), y.index) << "node " << id;
 }
 
+TEST(RaftDiskLoss, AVoterThatHasLostItsLastEntriesGetsThemAgain) {
+  TestCluster c(3);
+  c.Elect(1);
+  c.Advance(kOneElection);
+  const RecoveredState older = c.disk(2);
+  const LogPosition x = c.Propose(1, "x");
+  c.DeliverAll();
+  c.Crash(2);
+  c.Format(2, older);
+  c.Restart(2);
+  c.Advance(kOneElection);
+  EXPECT_EQ(c.core(2).commit_index(), x.index);
+}
+
 TEST(RaftDiskLoss, AControllerThatLosesItsDiskAgainWhileJoiningCatchesUp) {
   TestCluster c(3, 0, [](Config& config) { config.max_append_bytes = 1; });
   c.Elect(1);

@@ -15,12 +15,12 @@
 namespace conclave::raft {
 namespace {
 
-// Returns true if the answer shows that the peer's disk was replaced after it had confirmed
-// entries. A late answer may look the same; the leader then only probes the peer again.
-bool ShowsLostDisk(const v1::RaftMessage& answer, const Progress& progress) {
-  if (!answer.joining() || progress.match() == LogIndex(0)) return false;
-  if (!progress.joining()) return true;
-  // The peer was joining before, too, but now it lacks an entry that it has confirmed.
+// Returns true if the answer shows that the peer has lost entries that it had confirmed. A late
+// answer may look the same; the leader then only probes the peer again.
+bool ShowsLostEntries(const v1::RaftMessage& answer, const Progress& progress) {
+  if (progress.match() == LogIndex(0)) return false;
+  // The peer's disk was replaced.
+  if (answer.joining() && !progress.joining()) return true;
   const v1::AppendResponse& response = answer.append_response();
   return !response.accepted() && response.attempt() == progress.attempt() &&
          LogIndex(response.rejected_index()) <= progress.match();
@@ -233,7 +233,7 @@ Progress* RaftCore::RecordAnswer(const Admitted& in, uint64_t round, LogIndex re
                          " of ", leadership_->round)});
     return nullptr;
   }
-  if (ShowsLostDisk(*in.message, *progress)) *progress = Progress(log_.last_index() + 1, now_);
+  if (ShowsLostEntries(*in.message, *progress)) *progress = Progress(log_.last_index() + 1, now_);
   progress->SetJoining(in.message->joining());
   progress->RecordResponse(round, now_);
   return progress;
