@@ -287,6 +287,11 @@ void GroupConsumer::OnDenied(const absl::Status& why) {
 
 void GroupConsumer::OnLost(const absl::Status& why) { Drop(why); }
 
+void GroupConsumer::OnContact(const absl::Status& status) {
+  held_.SetPaused(!status.ok());
+  if (!status.ok()) Report({GroupEvent::Kind::kTrouble, held_.Active(), "", status});
+}
+
 void GroupConsumer::OnRefused(const absl::Status& why) {
   refusal_ = why;
   state_ = State::kIdle;

@@ -133,6 +133,7 @@ class GroupConsumer : private Membership::Owner, private Reconciler::Owner {
   // Membership::Owner
   void OnAssigned(GroupPartitions partitions, const std::string& reason) override;
   void OnLost(const absl::Status& why) override;
+  void OnContact(const absl::Status& status) override;
   void OnRefused(const absl::Status& why) override;
 
   // Reconciler::Owner

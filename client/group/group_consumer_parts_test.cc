@@ -41,6 +41,7 @@ class GroupConsumerPartsTest : public testing::Test,
   }
   void OnAssigned(GroupPartitions, const std::string&) override {}
   void OnLost(const absl::Status&) override {}
+  void OnContact(const absl::Status&) override {}
   void OnRefused(const absl::Status&) override {}
   void OnDenied(const absl::Status&) override {}
   bool IsMember() const override { return true; }

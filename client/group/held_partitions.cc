@@ -37,6 +37,13 @@ void HeldPartitions::AssignConsumer() {
     assignment.push_back({name, start ? StartAt::At(*start, held.epoch) : StartAt::Policy()});
   }
   consumer_.Assign(assignment);
+  if (is_paused_) SetPaused(true);
+}
+
+void HeldPartitions::SetPaused(bool is_paused) {
+  is_paused_ = is_paused;
+  for (const TopicPartition& name : Active())
+    is_paused ? consumer_.Pause(name) : consumer_.Resume(name);
 }
 
 bool HeldPartitions::RevokeAllBut(const GroupPartitions& target) {

@@ -33,6 +33,8 @@ class HeldPartitions {
   // Adds a partition with the group's committed offset. Call AssignConsumer() afterwards.
   void Add(const TopicPartition& name, TopicId id, const v1::CommittedOffset& answer);
   void AssignConsumer();
+  // Pauses or resumes all partitions, also those that are added later.
+  void SetPaused(bool is_paused);
   // Stops reading the partitions that are not in `target`. Returns true if it has stopped any
   // partition.
   bool RevokeAllBut(const GroupPartitions& target);
@@ -106,6 +108,7 @@ class HeldPartitions {
 
   Consumer& consumer_;
   uint64_t generation_ = 0;
+  bool is_paused_ = false;
   std::map<TopicPartition, Held> held_;
   // The positions that the reset policy chose before Rewind(). The member returns to them, because
   // a new choice could skip records.

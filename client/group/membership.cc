@@ -42,10 +42,12 @@ Membership::Membership(Options options, CoordinatorCaller& caller, Transport& tr
 
 Membership::~Membership() {
   executor_.Cancel(heartbeat_timer_);
+  executor_.Cancel(contact_timer_);
   executor_.Cancel(leave_timer_);
 }
 
 void Membership::BeginIncarnation() {
+  executor_.Cancel(contact_timer_);
   const uint64_t high = random_.Next();
   member_id_ = Uuid<struct MemberIdTag>::FromRandom(high, random_.Next()).ToString();
   member_epoch_ = 0;
@@ -171,6 +173,7 @@ void Membership::OnMessage(v1::CoordinatorMessage message) {
     heartbeat_interval_ = Duration::Milliseconds(message.heartbeat_interval_ms());
   }
   if (!std::exchange(stream_accepted_, true)) ArmHeartbeat();
+  RenewContact();
   if (!message.has_assignment()) return;
   GroupPartitions partitions;
   for (const v1::GroupTopicPartitions& topic : message.assignment().topics()) {
@@ -182,6 +185,21 @@ void Membership::OnMessage(v1::CoordinatorMessage message) {
     }
   }
   owner_.OnAssigned(std::move(partitions), message.reason());
+}
+
+// The member stops a little before its session timeout ends. The coordinator's timer starts with
+// the heartbeat, and so earlier than this one.
+void Membership::RenewContact() {
+  executor_.Cancel(contact_timer_);
+  auto expire = [this] {
+    if (state_ != State::kMember) return;
+    has_lost_contact_ = true;
+    owner_.OnContact(MakeError(v1::REQUEST_TIMED_OUT, "the coordinator of group ", caller_.group(),
+                               " does not answer, and may give the partitions to other members; "
+                               "this member returns no records until it answers"));
+  };
+  contact_timer_ = executor_.PostAfter(options_.session_timeout / 10 * 9, lifetime_.Guard(expire));
+  if (std::exchange(has_lost_contact_, false)) owner_.OnContact(absl::OkStatus());
 }
 
 void Membership::OnClosed(absl::Status status) { Ended(status); }

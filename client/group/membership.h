@@ -58,6 +58,10 @@ class Membership : private ReconnectingStream<v1::MemberMessage, v1::Coordinator
     // no partitions any more; other members may own them already. It joins again under a new member
     // id, unless Leave() was called.
     virtual void OnLost(const absl::Status& why) = 0;
+    // Called with an error when the coordinator has been silent for so long that it may remove the
+    // member. The member must then return no records. Called with OK when the coordinator answers
+    // again.
+    virtual void OnContact(const absl::Status& status) = 0;
     // Called when the coordinator refuses the member. The member does not retry until Subscribe()
     // is called.
     virtual void OnRefused(const absl::Status& why) = 0;
@@ -96,6 +100,7 @@ class Membership : private ReconnectingStream<v1::MemberMessage, v1::Coordinator
   void Ended(const absl::Status& status);
   void SendHeartbeat();
   void ArmHeartbeat();
+  void RenewContact();
   void BeginIncarnation();
   void FinishLeaving(absl::Status status);
   int32_t LeavingEpoch() const;
@@ -123,6 +128,8 @@ class Membership : private ReconnectingStream<v1::MemberMessage, v1::Coordinator
   MonotonicTime last_message_at_;
   Duration heartbeat_interval_ = Duration::Seconds(1);
   TimerId heartbeat_timer_;
+  TimerId contact_timer_;
+  bool has_lost_contact_ = false;
   TimerId leave_timer_;
   absl::AnyInvocable<void(absl::Status)> leave_done_;
   Lifetime lifetime_;

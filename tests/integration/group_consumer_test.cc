@@ -298,6 +298,24 @@ TEST_F(GroupConsumerTest, AnUnavailableCoordinatorDoesNotResetThePosition) {
   EXPECT_EQ(second.read[0], Range(10, 12));
 }
 
+TEST_F(GroupConsumerTest, AMemberReturnsNoRecordsWhileItsCoordinatorIsSilent) {
+  Begin(1, 10);
+  Member& member = world_.Join();
+  member.PollOn();
+  ASSERT_TRUE(world_.Until([&] { return member.total() == 10; }));
+  world_.service().hold_loading = true;
+  world_.service().MoveTo(2);
+  world_.cluster.RunFor(world_.Options().session_timeout);
+  world_.Append(2);
+  world_.cluster.RunFor(Duration::Seconds(5));
+  EXPECT_EQ(member.total(), 10u);
+  world_.service().hold_loading = false;
+  world_.service().MoveTo(3);
+  ASSERT_TRUE(world_.Until([&] { return member.total() == 12; }));
+  EXPECT_EQ(member.read[0], Range(0, 12));
+  EXPECT_EQ(member.Count(Kind::kLost), 0);
+}
+
 TEST_F(GroupConsumerTest, R33_ACommitOfARemovedMemberIsRefused) {
   Begin(1, 100);
   client::GroupConsumerOptions options = world_.Options();
@@ -323,7 +341,8 @@ TEST_F(GroupConsumerTest, R33_ACommitOfARemovedMemberIsRefused) {
       << *committed;
   EXPECT_EQ(world_.Committed(0), 200);
   ASSERT_TRUE(world_.Until([&] { return zombie.Count(Kind::kLost) == 1; }));
-  const client::GroupEvent& lost = zombie.events[1];
+  EXPECT_EQ(zombie.events[1].kind, Kind::kTrouble);
+  const client::GroupEvent& lost = zombie.events[2];
   EXPECT_EQ(lost.kind, Kind::kLost);
   EXPECT_EQ(lost.partitions, (std::vector<client::TopicPartition>{{"t", PartitionIndex(0)}}));
   EXPECT_EQ(ErrorCodeOf(lost.status), v1::UNKNOWN_MEMBER_ID);
