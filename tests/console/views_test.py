@@ -325,7 +325,7 @@ class ViewsTest(BrowserTest):
         self.page.click("Reset offsets", "footer button")
         self.page.expect("Copy it now")
         self.page.screenshot("reset-done")
-        self.assertEqual(self.page.command(), "conclave offsets set late orders --to 2:0")
+        self.assertRegex(self.page.command(), r"^conclave offsets set late orders --to 2:0@\d+$")
         self.page.confirm("Close")
         self.page.wait(lambda: [row[2] for row in self.page.rows()] == ["0", "0", "7"], "only partition 2 has changed")
         self.page.click("Delete group")

@@ -17,7 +17,10 @@ std::optional<int64_t> PartitionProgress::lag() const {
 void GroupProgress::AddCommitted(
     const google::protobuf::RepeatedPtrField<v1::CommittedOffset>& offsets) {
   for (const v1::CommittedOffset& offset : offsets) {
-    partitions_[{offset.topic(), offset.partition()}].committed = offset.offset();
+    PartitionProgress& partition = partitions_[{offset.topic(), offset.partition()}];
+    partition.committed = offset.offset();
+    if (offset.has_leader_epoch() && offset.leader_epoch() >= 0)
+      partition.leader_epoch = offset.leader_epoch();
     topic_ids_[offset.topic()] = offset.topic_id();
   }
 }

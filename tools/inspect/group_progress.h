@@ -26,6 +26,8 @@ struct PartitionProgress {
   bool is_compacted = false;
   // The offsets of recent transaction markers, in ascending order.
   std::vector<int64_t> markers = {};
+  // The leader epoch that was committed with the offset, if any.
+  std::optional<int32_t> leader_epoch = std::nullopt;
 
   // The number of records that the group has not read yet. Deleted records and markers do not
   // count. Unknown without a committed offset, because only the consumers know their reset policy.

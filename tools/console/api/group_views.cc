@@ -63,6 +63,7 @@ void AddPartitionLags(const GroupProgress& progress, v1::console::GroupDetails& 
     lag.set_topic(name.first);
     lag.set_partition(name.second);
     if (partition.committed) lag.set_committed(*partition.committed);
+    if (partition.leader_epoch) lag.set_leader_epoch(*partition.leader_epoch);
     if (partition.high_watermark) lag.set_high_watermark(*partition.high_watermark);
     if (partition.lag()) lag.set_lag(*partition.lag());
     if (partition.lag() == 0) lag.set_lag_ms(0);

@@ -103,6 +103,7 @@ export interface PartitionLag {
   topic: string;
   partition: number;
   committed?: Int64;
+  leaderEpoch?: number;
   highWatermark?: Int64;
   lag?: Int64;
   lagMs?: Int64;

@@ -10,13 +10,23 @@ export type PartitionName = { topic: string; topicId?: string; partition: number
 export type Reset = { partitions: PartitionName[]; target: Target; noSkip: boolean };
 export type NewOffset = PartitionName & { offset: number; logStart: number; leaderEpoch?: number };
 
+function lookUp(lags: PartitionLag[]) {
+  const byName = new Map(lags.map((row) => [`${row.topic}/${row.partition}`, row]));
+  return (row: PartitionName) => byName.get(`${row.topic}/${row.partition}`);
+}
+
 /** Returns the commands that restore the offsets which a plan changes, like `conclave offsets set` prints them. */
 export function undoCommands(group: string, plan: NewOffset[], partitions: PartitionLag[]) {
-  const committed = new Map(partitions.map((row) => [`${row.topic}/${row.partition}`, Number(row.committed ?? -1)]));
-  const before = (row: NewOffset) => committed.get(`${row.topic}/${row.partition}`) ?? -1;
+  const lagOf = lookUp(partitions);
+  const before = (row: NewOffset) => Number(lagOf(row)?.committed ?? -1);
+  const epochOf = (row: NewOffset) => lagOf(row)?.leaderEpoch;
+  const position = (row: NewOffset) =>
+    `${row.partition}:${before(row)}${epochOf(row) === undefined ? "" : `@${epochOf(row)}`}`;
+  const changes = (row: NewOffset) =>
+    before(row) !== row.offset || (epochOf(row) ?? row.leaderEpoch) !== row.leaderEpoch;
   return [...new Set(plan.map((row) => row.topic))].flatMap((topic) => {
-    const changed = plan.filter((row) => row.topic === topic && before(row) !== row.offset);
-    const to = changed.filter((row) => before(row) >= 0).map((row) => `${row.partition}:${before(row)}`);
+    const changed = plan.filter((row) => row.topic === topic && changes(row));
+    const to = changed.filter((row) => before(row) >= 0).map(position);
     const partition = changed.filter((row) => before(row) < 0).map((row) => String(row.partition));
     return [
       ...(to.length > 0 ? [command("offsets set", [group, topic], { to: to.join() })] : []),
@@ -26,12 +36,17 @@ export function undoCommands(group: string, plan: NewOffset[], partitions: Parti
 }
 
 export async function planReset({ partitions, target, noSkip }: Reset, lags: PartitionLag[], signal: AbortSignal) {
-  const committed = new Map(lags.map((it) => [`${it.topic}/${it.partition}`, it.committed && Number(it.committed)]));
-  const rows = partitions.map((row) => ({ ...row, committed: committed.get(`${row.topic}/${row.partition}`) }));
+  const lagOf = lookUp(lags);
+  const rows = partitions.map((row) => {
+    const committed = lagOf(row)?.committed;
+    return { ...row, committed: committed && Number(committed) };
+  });
   const request = { partitions: rows, target, noSkip };
   const results = (await call<{ partitions: OffsetResult[] }>("ListResetOffsets", request, signal)).partitions;
   checkItems(results.map((result) => result.error));
-  return results.map(({ offset, logStartOffset, leaderEpoch }, index) => {
+  return results.map(({ offset, logStartOffset, leaderEpoch: current }, index) => {
+    // The group needs its old leader epoch to notice that the log was truncated.
+    const leaderEpoch = (noSkip ? lagOf(partitions[index])?.leaderEpoch : undefined) ?? current;
     return { ...partitions[index], offset: Number(offset), logStart: Number(logStartOffset), leaderEpoch };
   });
 }
