@@ -103,14 +103,15 @@ void SurveySettings(LeaderRole& leader, const v1::DescribeSettingsRequest&,
               leader.executor(), describe, /*with_settings=*/true);
 }
 
-void CheckStop(LeaderRole& leader, Duration silence, const v1::CheckStopRequest& request,
-               Responder<v1::CheckStopResponse> respond) {
-  const auto answer = [](absl::StatusOr<std::vector<v1::HealthFinding>> obstacles)
+// Adds the obstacles that the states of the nodes and partitions cause to `response`.
+void FinishStopCheck(LeaderRole& leader, Duration silence, const v1::CheckStopRequest& request,
+                     v1::CheckStopResponse response, Responder<v1::CheckStopResponse> respond) {
+  const auto answer = [response](absl::StatusOr<std::vector<v1::HealthFinding>> obstacles)
       -> absl::StatusOr<v1::CheckStopResponse> {
     if (!obstacles.ok()) return obstacles.status();
-    v1::CheckStopResponse response;
-    for (v1::HealthFinding& obstacle : *obstacles) *response.add_obstacles() = std::move(obstacle);
-    return response;
+    v1::CheckStopResponse all = response;
+    all.mutable_obstacles()->Add(obstacles->begin(), obstacles->end());
+    return all;
   };
   if (request.has_controller_id()) {
     return AskControllers(
@@ -120,10 +121,6 @@ void CheckStop(LeaderRole& leader, Duration silence, const v1::CheckStopRequest&
           if (!leader.core().active()) return respond(leader.NotController());
           respond(answer(FindObstaclesToStop(leader.DescribeQuorum(), node, silence, answers)));
         });
-  }
-  if (!request.has_broker_id()) {
-    return respond(
-        MakeError(v1::INVALID_REQUEST, "the request names neither a broker nor a controller"));
   }
   AskBrokers(
       leader.core().committed(), leader.transport(), leader.executor(),
@@ -137,6 +134,22 @@ void CheckStop(LeaderRole& leader, Duration silence, const v1::CheckStopRequest&
             away.insert(id);
         }
         respond(answer(FindObstaclesToStop(leader.core().committed(), broker, away)));
+      });
+}
+
+void CheckStop(LeaderRole& leader, Duration silence, const v1::CheckStopRequest& request,
+               Responder<v1::CheckStopResponse> respond) {
+  if (!request.has_controller_id() && !request.has_broker_id()) {
+    return respond(
+        MakeError(v1::INVALID_REQUEST, "the request names neither a broker nor a controller"));
+  }
+  FindConnectionObstacles(leader.core().committed(), leader.DescribeQuorum(), request,
+                          leader.transport(), leader.executor())
+      .Then([&leader, silence, request, respond](std::vector<v1::HealthFinding> found) mutable {
+        if (!leader.core().active()) return respond(leader.NotController());
+        v1::CheckStopResponse response;
+        response.mutable_obstacles()->Add(found.begin(), found.end());
+        FinishStopCheck(leader, silence, request, std::move(response), std::move(respond));
       });
 }
 

@@ -59,11 +59,8 @@ std::vector<v1::HealthFinding> DescribeRepeatedErrors(ConnectionErrors first,
   return findings;
 }
 
-}  // namespace
-
-Future<std::vector<v1::HealthFinding>> FindConnectionProblems(
-    const MetadataImage& image, const v1::DescribeQuorumResponse& quorum, Transport& transport,
-    Executor& executor) {
+v1::ProbeNodesRequest AllNodes(const MetadataImage& image,
+                               const v1::DescribeQuorumResponse& quorum) {
   v1::ProbeNodesRequest nodes;
   for (const auto& [id, broker] : image.brokers())
     (*nodes.mutable_brokers())[id.value()] = broker.endpoint;
@@ -71,8 +68,14 @@ Future<std::vector<v1::HealthFinding>> FindConnectionProblems(
     if (!voter.endpoint().empty())
       (*nodes.mutable_controllers())[voter.node_id()] = voter.endpoint();
   }
-  v1::ProbeNodesRequest targets = nodes;
-  if (nodes.brokers().size() + nodes.controllers().size() > kMaxProbedNodes)
+  return nodes;
+}
+
+// Lets all `nodes` call all `targets`.
+Future<std::vector<v1::HealthFinding>> Probe(const v1::ProbeNodesRequest& nodes,
+                                             v1::ProbeNodesRequest targets, Transport& transport,
+                                             Executor& executor) {
+  if (targets.brokers().size() + targets.controllers().size() > kMaxProbedNodes)
     targets.clear_brokers();
   const auto probe = [=, &transport, &executor] {
     return SendProbes(nodes, targets, kProbeTimeout, transport, executor);
@@ -86,6 +89,35 @@ Future<std::vector<v1::HealthFinding>> FindConnectionProblems(
         result.Set(DescribeRepeatedErrors(first, ErrorsBetweenRunningNodes(second)));
       });
     });
+  });
+  return result.future();
+}
+
+}  // namespace
+
+Future<std::vector<v1::HealthFinding>> FindConnectionProblems(
+    const MetadataImage& image, const v1::DescribeQuorumResponse& quorum, Transport& transport,
+    Executor& executor) {
+  const v1::ProbeNodesRequest nodes = AllNodes(image, quorum);
+  return Probe(nodes, nodes, transport, executor);
+}
+
+Future<std::vector<v1::HealthFinding>> FindConnectionObstacles(
+    const MetadataImage& image, const v1::DescribeQuorumResponse& quorum,
+    const v1::CheckStopRequest& request, Transport& transport, Executor& executor) {
+  v1::ProbeNodesRequest nodes = AllNodes(image, quorum);
+  if (request.has_controller_id()) {
+    nodes.mutable_controllers()->erase(request.controller_id());
+  } else {
+    nodes.clear_controllers();
+    nodes.mutable_brokers()->erase(request.broker_id());
+  }
+  v1::ProbeNodesRequest targets = nodes;
+  if (request.has_controller_id()) targets.clear_brokers();
+  const Future<std::vector<v1::HealthFinding>>::Promise result;
+  Probe(nodes, targets, transport, executor).Then([result](std::vector<v1::HealthFinding> found) {
+    for (v1::HealthFinding& finding : found) finding.set_is_warning(false);
+    result.Set(std::move(found));
   });
   return result.future();
 }

@@ -22,6 +22,13 @@ Future<std::vector<v1::HealthFinding>> FindConnectionProblems(
     const MetadataImage& image, const v1::DescribeQuorumResponse& quorum, Transport& transport,
     Executor& executor);
 
+// Tests the connections that a failover needs after the stop in `request`: those among the other
+// brokers, or those of all nodes to the other voters. Returns an obstacle for each node that cannot
+// reach one of them. Otherwise like FindConnectionProblems().
+Future<std::vector<v1::HealthFinding>> FindConnectionObstacles(
+    const MetadataImage& image, const v1::DescribeQuorumResponse& quorum,
+    const v1::CheckStopRequest& request, Transport& transport, Executor& executor);
+
 }  // namespace conclave::controller
 
 #endif  // CONCLAVE_CONTROLLER_SERVER_CONNECTION_SURVEY_H_
