@@ -286,6 +286,8 @@ void BrokerNode::Start(const std::string& endpoint,
 void BrokerNode::AddReports(v1::BrokerHeartbeat& heartbeat) {
   shards_.AddReports(heartbeat);
   contact_service_.AddReports(heartbeat);
+  // On a very slow link, each stream ends before its first reply arrives.
+  if (const auto since = session_->waiting_since()) response_timer_.AddWaitSince(*since);
   if (const auto response = response_timer_.TakeIfDue()) {
     heartbeat.mutable_delays()->set_response_ms(static_cast<uint32_t>(response->milliseconds()));
     shards_.TakeDelays(*heartbeat.mutable_delays());

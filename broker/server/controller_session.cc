@@ -123,6 +123,7 @@ void ControllerSession::OnMessage(v1::BrokerHeartbeatReply reply) {
     answered_sent_at_ = unanswered_.front();
     unanswered_.pop_front();
   }
+  waiting_since_ = unanswered_.empty() ? std::nullopt : std::optional(unanswered_.front());
   // With rarer heartbeats, the controller would suspect this broker again and again.
   const Duration longest = Duration::Milliseconds(reply.silence_limit_ms()) / 4;
   const Duration interval = longest > Duration() ? std::min(options_.heartbeat_interval, longest)
@@ -195,6 +196,7 @@ void ControllerSession::SendHeartbeat() {
   if (!stream_.is_open()) return;
   v1::BrokerHeartbeat heartbeat;
   events_.add_reports(heartbeat);
+  if (!waiting_since_) waiting_since_ = executor_.clock().Now();
   heartbeat.set_cluster_id(options_.registration.cluster_id());
   heartbeat.set_broker_id(options_.registration.broker_id());
   heartbeat.set_broker_epoch(epoch_->value());

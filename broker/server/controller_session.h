@@ -79,6 +79,8 @@ class ControllerSession : private SessionStream::Handler {
   // Returns when the broker sent the heartbeat that the last reply has answered. The reply itself
   // may have waited for long, for example while the process was paused.
   MonotonicTime answered_heartbeat_sent_at() const { return answered_sent_at_; }
+  // Returns when the broker sent the oldest heartbeat after the last answered one, on any stream.
+  std::optional<MonotonicTime> waiting_since() const { return waiting_since_; }
   // Returns the controller to which the broker is connected, or tries to connect.
   const std::string& endpoint() const { return endpoint_; }
   // Returns why the broker has no session; empty if the active controller answers.
@@ -115,6 +117,7 @@ class ControllerSession : private SessionStream::Handler {
   // When the unanswered heartbeats on the current stream were sent. Each gets one reply, in order.
   std::deque<MonotonicTime> unanswered_;
   MonotonicTime answered_sent_at_;
+  std::optional<MonotonicTime> waiting_since_;
   // The endpoints that turned out to belong to another cluster.
   std::set<std::string> foreign_endpoints_;
   // The last failure that was logged, so that a repeated one is logged only once.

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/base/error/error.h"
+#include "common/data/metadata/demotion.h"
 #include "common/network/rpc/call_nodes.h"
 #include "common/network/rpc/client.h"
 #include "common/network/rpc/replication_payloads.h"
@@ -85,7 +86,9 @@ std::set<PartitionId> Handovers::Unready(const MetadataImage& image, const Batch
   std::set<PartitionId> ids = Find(image, batches);
   std::erase_if(ids, [&](const PartitionId& id) {
     const auto ready = ready_.find(id);
-    return ready != ready_.end() && ready->second == image.FindPartition(id)->leader_epoch;
+    const Partition& partition = *image.FindPartition(id);
+    if (silent_.contains(partition.leader)) return IsDemoted(image, partition, partition.leader);
+    return ready != ready_.end() && ready->second == partition.leader_epoch;
   });
   return ids;
 }

@@ -28,7 +28,8 @@ class Handovers {
   static std::set<PartitionId> Find(const MetadataImage& image, const Batches& batches);
 
   // Returns the partitions whose leader `batches` would replace, but is not ready for the handover.
-  // Automatic leader changes skip these partitions.
+  // Automatic leader changes skip these partitions. A demoted leader that has not answered counts
+  // as ready, because it may be too slow ever to answer in time.
   std::set<PartitionId> Unready(const MetadataImage& image, const Batches& batches) const;
   // Returns NOT_READY if an operator's request would replace a leader that is not ready for the
   // handover. Ignores leaders that have not answered, so that an operator can replace a broken

@@ -1,7 +1,6 @@
 #include "controller/core/base/slow_broker_detector.h"
 
 #include <algorithm>
-#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -21,10 +20,8 @@ namespace conclave::controller {
 namespace {
 
 constexpr int kOutlierFactor = 5;
-// A directory counts as slow if it was slower than its peers in kSlowToBegin of the last seven
-// comparisons. After that, kSlowToProlong such comparisons keep it in this state.
-constexpr size_t kSlowToBegin = 6;
-constexpr size_t kSlowToProlong = 3;
+// A demoted directory that has not been slow for this long gives way to any slow one.
+constexpr Duration kGivesWayAfter = Duration::Seconds(15);
 constexpr int kMaxRelapses = 5;
 constexpr Duration kRelapseWithin = Duration::Seconds(3600);
 
@@ -93,12 +90,12 @@ std::optional<SlowBrokerDetector::Comparison> SlowBrokerDetector::Compare(
 void SlowBrokerDetector::Count(const std::optional<Comparison>& comparison, History& history,
                                Directory& directory, MonotonicTime now) {
   if (!comparison) return;
-  (history.slow <<= 1)[0] = !comparison->evidence.empty();
-  (history.outlier <<= 1)[0] = comparison->is_outlier;
-  if (!history.slow[0] ||
-      history.slow.count() < (directory.evidence.empty() ? kSlowToBegin : kSlowToProlong))
+  const bool is_slow = !comparison->evidence.empty();
+  history.slow.Add(is_slow, comparison->delay);
+  history.outlier.Add(comparison->is_outlier, comparison->delay);
+  if (!is_slow || !(directory.evidence.empty() ? history.slow.IsSlow() : history.slow.StaysSlow()))
     return;
-  if (history.outlier.count() >= kSlowToBegin) directory.outlier_at = now;
+  if (history.outlier.IsSlow()) directory.outlier_at = now;
   directory.evidence = comparison->evidence;
   directory.delay = comparison->delay;
   directory.slow_at = now;
@@ -161,7 +158,8 @@ void SlowBrokerDetector::Measure(DirectoryId id, const v1::DelayReport& report,
         {.synced_bytes = load.synced_bytes, .file_reads = load.file_reads},
         now};
     syncs_.Add(id, sync);
-    Count(Compare(syncs_, sync, "the syncs of its disk"), directory.syncs, directory, now);
+    Count(Compare(syncs_, sync, "the syncs or writes of its disk"), directory.syncs, directory,
+          now);
   }
   const PeerDelays::Sample response{
       directory.broker,
@@ -189,7 +187,8 @@ void SlowBrokerDetector::Decide(const MetadataImage& image, Directory& directory
   for (auto& [id, other] : directories_) {
     const Broker* broker = other.is_demoted ? image.FindBroker(other.broker) : nullptr;
     if (broker == nullptr || broker->id == directory.broker || broker->fenced) continue;
-    if (directory.delay < other.delay * kOutlierFactor) return;
+    if (now - other.slow_at < kGivesWayAfter && directory.delay < other.delay * kOutlierFactor)
+      return;
     replaced.push_back(&other);
   }
   for (Directory* other : replaced) other->is_demoted = false;

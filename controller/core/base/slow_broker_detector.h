@@ -1,7 +1,6 @@
 #ifndef CONCLAVE_CONTROLLER_CORE_BASE_SLOW_BROKER_DETECTOR_H_
 #define CONCLAVE_CONTROLLER_CORE_BASE_SLOW_BROKER_DETECTOR_H_
 
-#include <bitset>
 #include <map>
 #include <optional>
 #include <string>
@@ -12,6 +11,7 @@
 #include "common/data/metadata/broker.h"
 #include "common/data/metadata/image.h"
 #include "conclave/internal/controller.pb.h"
+#include "controller/core/base/delay_history.h"
 #include "controller/core/base/peer_delays.h"
 
 namespace conclave::controller {
@@ -52,7 +52,7 @@ class SlowBrokerDetector {
   };
   // The results of the last comparisons of one kind of delay.
   struct History {
-    std::bitset<7> slow, outlier;
+    DelayHistory slow, outlier;
   };
   struct Directory {
     BrokerId broker;

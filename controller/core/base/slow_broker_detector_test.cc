@@ -88,6 +88,30 @@ TEST_F(SlowBrokerDetectorTest, DemotesNobodyWhileAllDisksStallInTurns) {
   EXPECT_EQ(After(9), "4");
 }
 
+TEST_F(SlowBrokerDetectorTest, DemotesADiskWithLongStallsUnlessAllDisksHaveThem) {
+  const auto stall_repeatedly = [this](int brokers) {
+    for (int second = 0; second < 60; ++second) {
+      for (int id = 0; id < brokers; ++id) {
+        v1::DelayReport::Shard& shard = *reports_[id].mutable_shards(0);
+        shard.set_sync_ms(second % 6 == 3 ? 4000 : 1);
+        if (second % 6 < 3) shard.clear_sync_ms();
+      }
+      After(1);
+    }
+    return After(0);
+  };
+  EXPECT_EQ(stall_repeatedly(kCount), "");
+  EXPECT_EQ(stall_repeatedly(1), "0");
+}
+
+TEST_F(SlowBrokerDetectorTest, ARecoveredBrokerGivesWayToASlowOne) {
+  reports_[2].set_response_ms(500);
+  EXPECT_EQ(After(10), "2");
+  reports_[2].set_response_ms(1);
+  reports_[3].set_response_ms(600);
+  EXPECT_EQ(After(16), "3");
+}
+
 TEST_F(SlowBrokerDetectorTest, SparesTheBusiestBroker) {
   reports_[2].set_response_ms(300);
   reports_[2].mutable_shards(0)->set_client_bytes(50 << 20);
