@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "broker/log/segments/log_damage.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/record/batch_header.h"
 
@@ -23,12 +24,15 @@ Offset OffsetAfter(const Buffer& batches) {
 }  // namespace
 
 absl::StatusOr<LogRead> LogReader::Read(size_t max_bytes) {
+  const auto has_right_epoch = [this](const BatchHeader& header) {
+    return epochs_.Allows(header.leader_epoch, header.base_offset, header.last_offset());
+  };
   LogRead read{{}, from_};
   for (SegmentView& segment : segments_) {
     const size_t have = read.batches.size();
     if (read.next_offset >= limit_ || (have > 0 && have >= max_bytes)) break;
     auto bytes = segment.Read(read.next_offset, max_bytes - std::min(have, max_bytes), limit_,
-                              /*at_least_one=*/have == 0);
+                              /*at_least_one=*/have == 0, has_right_epoch);
     has_failed_ = !bytes.ok();
     // Return the batches before the damage. The next read starts at the damage and returns the
     // error.
@@ -39,6 +43,16 @@ absl::StatusOr<LogRead> LogReader::Read(size_t max_bytes) {
     if (read.next_offset < segment.next_offset()) break;
   }
   return read;
+}
+
+absl::StatusOr<LogRead> LogReader::CheckFilesAndRead(FileSystem& fs, size_t max_bytes) {
+  for (const SegmentView& segment : segments_) {
+    ASSIGN_OR_RETURN(const bool exists, fs.Exists(segment.file().path()));
+    if (exists) continue;
+    has_failed_ = true;
+    return RemovedSegmentError(segment.file().path(), segment.base_offset(), segment.next_offset());
+  }
+  return Read(max_bytes);
 }
 
 absl::StatusOr<std::optional<TimestampedOffset>> LogReader::FindTimestamp(int64_t timestamp_ms) {

@@ -8,8 +8,10 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "broker/log/derived/epoch_cache.h"
 #include "broker/log/segments/segment_view.h"
 #include "common/base/buffer/buffer.h"
+#include "common/base/fs/file_system.h"
 #include "common/base/types/ids.h"
 
 namespace conclave::log {
@@ -33,6 +35,9 @@ class LogReader {
   // PartitionLog. Pass the same argument as to BeginRead() or BeginFindTimestamp().
   absl::StatusOr<LogRead> Read(size_t max_bytes);
   absl::StatusOr<std::optional<TimestampedOffset>> FindTimestamp(int64_t timestamp_ms);
+  // Does Read(), but returns a DamageError if a segment file has been removed. Read() may not
+  // notice that, because the file is still open.
+  absl::StatusOr<LogRead> CheckFilesAndRead(FileSystem& fs, size_t max_bytes);
   // Returns the first record that has the greatest timestamp; nullopt if no record has a timestamp.
   // Pass the timestamp 0 to BeginFindTimestamp().
   absl::StatusOr<std::optional<TimestampedOffset>> FindMaxTimestamp();
@@ -49,6 +54,8 @@ class LogReader {
   uint64_t truncations_;
   // The segments that the read may need, the oldest first.
   std::vector<SegmentView> segments_;
+  // The leader epochs that the batches of these segments must have.
+  EpochCache epochs_;
   // True if a read has met an error, even one that it has not returned yet.
   bool has_failed_ = false;
 };

@@ -52,6 +52,16 @@ TEST_F(LogReaderTest, ABatchThatClaimsTooManyOffsetsIsDamageAndNotAnEmptyRead) {
   EXPECT_EQ(damage->first_missing, Offset(0));
 }
 
+TEST_F(LogReaderTest, AFlippedLeaderEpochIsDamage) {
+  constexpr uint64_t kInLeaderEpoch = 14;
+  const size_t second = log_testing::MakeBatch({}).size();
+  fs_.FlipBits(log_testing::PathOf(Offset(0), ".log"), second + kInLeaderEpoch);
+  EXPECT_EQ(Begin(0).Read(1 << 20).value().next_offset, Offset(1));
+  const auto damage = DamageOf(Begin(1).Read(1).status());
+  ASSERT_TRUE(damage);
+  EXPECT_EQ(damage->position, second);
+}
+
 TEST_F(LogReaderTest, ALastBatchThatClaimsTooManyOffsetsDoesNotExtendAClosedLog) {
   log_->Roll();
   ASSERT_TRUE(log_->MaintainNow().ok());

@@ -5,11 +5,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "broker/journal/kept_records.h"
 #include "broker/log/changes/log_loader.h"
 #include "broker/log/changes/segment_ages.h"
 #include "broker/log/changes/segment_replacement.h"
 #include "broker/log/checkpoints/known_damage.h"
+#include "broker/log/segments/log_damage.h"
 #include "broker/log/segments/segment_swap.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
@@ -266,9 +268,13 @@ absl::StatusOr<AppendResult> PartitionLog::AppendAsLeader(const Buffer& batch,
                                                           LeaderEpoch epoch, WallTime now) {
   RETURN_IF_ERROR(CheckWritable());
   if (epoch < last_epoch()) {
-    return MakeError(v1::FENCED_LEADER_EPOCH, directory(), " has records of leader epoch ",
-                     last_epoch().value(), "; epoch ", epoch.value(),
-                     " is out of date. Look up the new leader");
+    // Only damage can give a batch a later epoch than its leader's. No CRC covers that field.
+    const Offset first = std::max(epochs().last()->start, log_start());
+    const Segment& segment = files_.SegmentOf(first);
+    ASSIGN_OR_RETURN(const auto found, segment.View(first).Find(first));
+    return DamageError({segment.path(), found ? found->position : 0, first, log_end(),
+                        absl::StrCat("the batch has leader epoch ", last_epoch().value(),
+                                     ", but the partition has only reached ", epoch.value())});
   }
   const SequenceCheck classification = Classify(header);
   if (!classification.status.ok()) return classification.status;
@@ -378,6 +384,10 @@ absl::StatusOr<LogReader> PartitionLog::BeginRead(Offset from, size_t max_bytes,
     if (files_.segments[i]->base_offset() >= reader.limit_) break;
     if (!reader.segments_.empty()) bytes += files_.segments[i]->size_bytes();
     reader.segments_.push_back(files_.segments[i]->View(from));
+  }
+  if (!reader.segments_.empty()) {
+    reader.epochs_ = epochs().Between(reader.segments_.front().base_offset(),
+                                      reader.segments_.back().next_offset());
   }
   return reader;
 }

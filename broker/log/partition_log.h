@@ -190,7 +190,7 @@ class PartitionLog {
 
   // Appends a batch as the leader in `epoch`. The batch must have passed CheckProduced(), which
   // returned `header`. This sets the base offset and the leader epoch; everything else is stored as
-  // it was sent. Returns FENCED_LEADER_EPOCH if the log has records of a later epoch, and the error
+  // it was sent. Returns a DamageError if the log has records of a later epoch, and the error
   // of Classify() if the sequence numbers are wrong. For a duplicate, returns the offsets of the
   // stored batch.
   absl::StatusOr<AppendResult> AppendAsLeader(const Buffer& batch, const BatchHeader& header,

@@ -64,7 +64,8 @@ ReplicaManager::ReplicaManager(Options options, Environment environment, SharedD
                .free_bytes_min = options_.free_bytes_min,
                .tail_memory = options_.tail_memory,
                .shards = options_.shard.count},
-              directory_, environment_.fs, partitions_, pending_, environment_.executor.clock()),
+              directory_, environment_.fs, partitions_, pending_, delays_,
+              environment_.executor.clock()),
       recovery_(
           *directory_, environment_.fs, opener_, run_state_, environment_.syncs,
           environment_.executor,

@@ -149,7 +149,7 @@ bool ClusterModel::KeepsRacks(const Item& item, size_t position, size_t node) co
 bool ClusterModel::IsSettled(const Item& item, size_t position) const {
   const Partition& state = *item.state;
   if (state.leader == kNoBroker || state.IsMoving() || !item.has_size ||
-      !state.not_compared.empty())
+      !state.InAssignmentOrder(state.not_compared).empty())
     return false;
   if (state.isr.size() == state.replicas.size()) return true;
   return state.isr.size() + 1 == state.replicas.size() &&

@@ -37,6 +37,19 @@ std::optional<LeaderEpoch> EpochCache::EpochOf(Offset offset) const {
   return std::prev(next)->epoch;
 }
 
+bool EpochCache::Allows(LeaderEpoch epoch, Offset first, Offset last) const {
+  return EpochOf(first).value_or(epoch) <= epoch && epoch <= EpochOf(last).value_or(epoch);
+}
+
+EpochCache EpochCache::Between(Offset from, Offset end) const {
+  auto first = std::ranges::upper_bound(starts_, from, {}, &EpochStart::start);
+  if (first != starts_.begin()) --first;
+  EpochCache part;
+  part.starts_.assign(first,
+                      std::ranges::lower_bound(first, starts_.end(), end, {}, &EpochStart::start));
+  return part;
+}
+
 bool EpochCache::TruncateTo(Offset end) {
   const size_t before = starts_.size();
   while (!starts_.empty() && starts_.back().start >= end) starts_.pop_back();

@@ -48,6 +48,12 @@ class EpochCache {
   // epoch.
   std::optional<LeaderEpoch> EpochOf(Offset offset) const;
 
+  // Returns false if a batch with the offsets [first, last] cannot have `epoch`. A compacted batch
+  // may cover the offsets of several epochs.
+  bool Allows(LeaderEpoch epoch, Offset first, Offset last) const;
+  // Returns a copy with only the epochs of the offsets [from, end).
+  EpochCache Between(Offset from, Offset end) const;
+
   // Removes the epochs that begin at `end` or later. Returns false if there were none.
   bool TruncateTo(Offset end);
 

@@ -1,5 +1,6 @@
 #include "broker/log/segments/log_damage.h"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 
 #include "absl/strings/cord.h"
@@ -53,6 +54,12 @@ absl::Status DamageError(const LogDamage& damage) {
   status.SetPayload(
       kPayloadUrl, absl::Cord(json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace)));
   return status;
+}
+
+absl::Status RemovedSegmentError(const std::string& file, Offset base, Offset next) {
+  return DamageError({file, 0, base, std::max(next, base + 1),
+                      "somebody has removed this file. Until the broker stops, /proc/PID/fd may "
+                      "still have a copy"});
 }
 
 std::optional<LogDamage> DamageOf(const absl::Status& status) {

@@ -33,6 +33,9 @@ struct LogDamage {
 // payload for DamageOf().
 absl::Status DamageError(const LogDamage& damage);
 
+// Returns the DamageError for a segment file that somebody has removed while the broker uses it.
+absl::Status RemovedSegmentError(const std::string& file, Offset base, Offset next);
+
 // Returns "FILE at byte N: WHAT; offsets A to B".
 std::string DescribeDamage(const LogDamage& damage);
 // Returns how an operator can repair the log if no other replica has the records.

@@ -276,7 +276,9 @@ void Segment::ReleaseReserved() {
 absl::Status Segment::Append(const Buffer& bytes, std::span<const BatchHeader> headers) {
   uint64_t position = log_->size();
   Reserve(bytes.size());
-  RETURN_IF_ERROR(log_->Append(bytes));
+  const absl::Status appended = log_->Append(bytes);
+  if (absl::IsNotFound(appended)) return RemovedSegmentError(path(), base_offset_, next_offset_);
+  RETURN_IF_ERROR(appended);
   for (const BatchHeader& header : headers) {
     AddBatch(position, header);
     position += static_cast<uint64_t>(header.size_bytes());

@@ -71,10 +71,10 @@ absl::StatusOr<std::optional<ScannedBatch>> SegmentView::Find(Offset offset) {
 }
 
 absl::StatusOr<Buffer> SegmentView::Read(Offset from, size_t max_bytes, Offset limit,
-                                         bool at_least_one) {
+                                         bool at_least_one, const EpochCheck& has_right_epoch) {
   const std::optional<ScannedBatch>& known = segment_.known_batch;
   if (known && known->header.base_offset == from) {
-    auto batches = ReadFrom(*known, max_bytes, limit, at_least_one);
+    auto batches = ReadFrom(*known, max_bytes, limit, at_least_one, has_right_epoch);
     // The header on the disk may have been damaged since. The search below describes such damage.
     if (batches.ok() && !batches->empty()) return batches;
   }
@@ -87,11 +87,12 @@ absl::StatusOr<Buffer> SegmentView::Read(Offset from, size_t max_bytes, Offset l
     return DamageAt(first->position, first->header.base_offset,
                     "the batch has offsets after the end of the segment");
   }
-  return ReadFrom(*first, max_bytes, limit, at_least_one);
+  return ReadFrom(*first, max_bytes, limit, at_least_one, has_right_epoch);
 }
 
 absl::StatusOr<Buffer> SegmentView::ReadFrom(const ScannedBatch& first, size_t max_bytes,
-                                             Offset limit, bool at_least_one) {
+                                             Offset limit, bool at_least_one,
+                                             const EpochCheck& has_right_epoch) {
   const auto first_size = static_cast<size_t>(first.header.size_bytes());
   if (at_least_one) max_bytes = std::max(max_bytes, first_size);
   if (first.header.next_offset() > limit || first_size > max_bytes) return Buffer();
@@ -106,7 +107,8 @@ absl::StatusOr<Buffer> SegmentView::ReadFrom(const ScannedBatch& first, size_t m
                         std::string(read.status().message())});
   }
   if (!read.ok()) return read.status();
-  ASSIGN_OR_RETURN(const size_t valid, CheckBatches(first, read->view(), max_bytes, limit));
+  ASSIGN_OR_RETURN(const size_t valid,
+                   CheckBatches(first, read->view(), max_bytes, limit, has_right_epoch));
   return Buffer(read->Sub(0, valid));
 }
 
@@ -128,7 +130,8 @@ size_t SegmentView::BytesToRead(uint64_t start, size_t max_bytes) const {
 }
 
 absl::StatusOr<size_t> SegmentView::CheckBatches(const ScannedBatch& first, std::string_view bytes,
-                                                 size_t max_bytes, Offset limit) {
+                                                 size_t max_bytes, Offset limit,
+                                                 const EpochCheck& has_right_epoch) {
   following_batch_.reset();
   size_t valid = 0;
   Offset expected = first.header.base_offset;
@@ -144,14 +147,18 @@ absl::StatusOr<size_t> SegmentView::CheckBatches(const ScannedBatch& first, std:
         break;
       }
       const uint32_t crc = ComputeBatchCrc(bytes.substr(valid, size));
-      if (crc == header.crc) {
+      if (crc != header.crc) {
+        damage = absl::StrFormat(
+            "the batch at offset %d has the CRC %08x, but the CRC of its bytes is %08x",
+            expected.value(), header.crc, crc);
+      } else if (has_right_epoch && !has_right_epoch(header)) {
+        damage = absl::StrCat("the batch at offset ", expected.value(),
+                              " has the wrong leader epoch ", header.leader_epoch.value());
+      } else {
         valid += size;
         expected = header.next_offset();
         continue;
       }
-      damage = absl::StrFormat(
-          "the batch at offset %d has the CRC %08x, but the CRC of its bytes is %08x",
-          expected.value(), header.crc, crc);
     }
     // Return the valid batches first. The next read starts at the damage and returns the error.
     if (valid > 0) break;

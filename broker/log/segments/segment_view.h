@@ -56,11 +56,14 @@ class SegmentView {
   // The batch after the result of the last Read(), if the view has seen its header.
   const std::optional<ScannedBatch>& following_batch() const { return following_batch_; }
 
+  // Returns true if the batch may have its leader epoch, which no CRC covers.
+  using EpochCheck = std::function<bool(const BatchHeader&)>;
   // Reads whole batches, starting with the one that contains `from`. Returns at most `max_bytes`,
   // and only batches whose records are all below `limit`. With `at_least_one`, the first batch may
   // be larger than `max_bytes`. Checks the CRCs. If a batch is damaged, returns the batches before
   // it, or a DamageError if it is the first one.
-  absl::StatusOr<Buffer> Read(Offset from, size_t max_bytes, Offset limit, bool at_least_one);
+  absl::StatusOr<Buffer> Read(Offset from, size_t max_bytes, Offset limit, bool at_least_one,
+                              const EpochCheck& has_right_epoch = nullptr);
 
   // Returns the first record at or after `from` and below `limit` whose timestamp is at least
   // `timestamp_ms`. Returns a DamageError if the disk cannot read a batch, or if its CRC is wrong.
@@ -81,13 +84,14 @@ class SegmentView {
 
  private:
   absl::StatusOr<Buffer> ReadFrom(const ScannedBatch& first, size_t max_bytes, Offset limit,
-                                  bool at_least_one);
+                                  bool at_least_one, const EpochCheck& has_right_epoch);
   // Returns how many bytes to read at `start` in order to get all batches that fit into
   // `max_bytes`.
   size_t BytesToRead(uint64_t start, size_t max_bytes) const;
   // Returns the size of the valid batches at the start of `bytes`, which begin with `first`.
   absl::StatusOr<size_t> CheckBatches(const ScannedBatch& first, std::string_view bytes,
-                                      size_t max_bytes, Offset limit);
+                                      size_t max_bytes, Offset limit,
+                                      const EpochCheck& has_right_epoch);
   absl::StatusOr<uint64_t> Lookup(Offset offset);
   // Returns an offset at or before the first record with this timestamp or a later one.
   absl::StatusOr<Offset> LookupTimestamp(int64_t timestamp_ms);

@@ -408,10 +408,12 @@ absl::Status DataDirectory::RemoveFromQuarantine(Quarantine folder, const std::s
   return RemoveTree(fs_, JoinPath(JoinPath(path_, NameOf(folder)), name));
 }
 
-absl::StatusOr<std::string> DataDirectory::KeepDeletedLog(const std::string& name) const {
-  ASSIGN_OR_RETURN(auto to, MoveInto(kStray, JoinPath(JoinPath(path_, kDeleted), name), name));
+absl::StatusOr<std::string> DataDirectory::KeepQuarantinedLog(Quarantine folder,
+                                                              const std::string& name) const {
+  ASSIGN_OR_RETURN(auto to,
+                   MoveInto(kStray, JoinPath(JoinPath(path_, NameOf(folder)), name), name));
   RETURN_IF_ERROR(SyncQuarantine(Quarantine::kStray));
-  RETURN_IF_ERROR(SyncQuarantine(Quarantine::kDeleted));
+  RETURN_IF_ERROR(SyncQuarantine(folder));
   return to;
 }
 

@@ -141,8 +141,8 @@ class DataDirectory {
   // Lists the logs in a folder. Ignores names that MoveToQuarantine() does not use.
   absl::StatusOr<std::vector<QuarantinedLog>> ListQuarantine(Quarantine folder) const;
   absl::Status RemoveFromQuarantine(Quarantine folder, const std::string& name) const;
-  // Moves the log `name` from deleted/ to stray/, durably. Returns its new path.
-  absl::StatusOr<std::string> KeepDeletedLog(const std::string& name) const;
+  // Moves the log `name` from `folder` to stray/, durably. Returns its new path.
+  absl::StatusOr<std::string> KeepQuarantinedLog(Quarantine folder, const std::string& name) const;
   struct StrayLog {
     // The name of the directory within stray/.
     std::string name;

@@ -39,6 +39,10 @@ class DelayMeter {
     if (time) figures_.sync.Add(*time);
     figures_.synced_bytes += bytes;
   }
+  // An append that the kernel delays counts like a sync. Quick ones say nothing about the disk.
+  void AddAppend(Duration time) {
+    if (time >= Duration::Milliseconds(20)) AddSync(time, 0);
+  }
   void AddAcknowledgement(Follower follower, Duration time) {
     const MutexLock lock(mutex_);
     figures_.followers[follower].Add(time);

@@ -20,5 +20,13 @@ TEST(DelayMeterTest, ReportsTheWaitsAndTheLoadOnce) {
   EXPECT_EQ(figures.client_bytes, 7U);
 }
 
+TEST(DelayMeterTest, OnlyASlowAppendCountsLikeASync) {
+  DelayMeter meter;
+  meter.AddAppend(Duration::Microseconds(30));
+  EXPECT_EQ(meter.Take().sync.Get(), std::nullopt);
+  meter.AddAppend(Duration::Milliseconds(250));
+  EXPECT_EQ(meter.Take().sync.Get(), Duration::Milliseconds(250));
+}
+
 }  // namespace
 }  // namespace conclave::broker

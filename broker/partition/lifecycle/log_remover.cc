@@ -109,9 +109,8 @@ void LogRemover::DeleteReplacedLogs(const std::function<bool(const PartitionId&)
     if (judge_(it->first, /*is_due=*/true) == Fate::kDelete) {
       DeleteAfter(Duration(), Folder::kDamaged, it->second);
     } else {
-      background_.Post([directory = directory_, log = *it] {
-        const std::string path = JoinPath(JoinPath(directory->path(), "damaged"), log.second);
-        ReportKept(directory->MoveToQuarantine(path, log.first, Folder::kStray));
+      background_.Post([directory = directory_, name = it->second] {
+        ReportKept(directory->KeepQuarantinedLog(Folder::kDamaged, name));
       });
     }
     it = damaged_.erase(it);
@@ -142,8 +141,9 @@ void LogRemover::Review(const std::string& name) {
   if (fate == Fate::kDelete) {
     DeleteAfter(Duration(), Folder::kDeleted, name);
   } else {
-    background_.Post(
-        [directory = directory_, name] { ReportKept(directory->KeepDeletedLog(name)); });
+    background_.Post([directory = directory_, name] {
+      ReportKept(directory->KeepQuarantinedLog(Folder::kDeleted, name));
+    });
   }
   deleted_.erase(found);
 }

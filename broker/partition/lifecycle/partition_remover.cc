@@ -91,8 +91,8 @@ LogRemover::Fate PartitionRemover::FateOfDeleted(const PartitionId& id, bool is_
     return is_due ? Fate::kKeep : Fate::kWait;
   if (partition == nullptr) return is_due ? Fate::kDelete : Fate::kWait;
   if (partition->leader != kNoBroker) {
-    // The controller's note on a partition warns that the leader may lack records.
-    if (!partition->note.empty()) return Fate::kKeep;
+    // In both cases, the leader may lack records that this log has.
+    if (!partition->note.empty() || partition->WasNotCompared(shard_.broker)) return Fate::kKeep;
     return is_due ? Fate::kDelete : Fate::kWait;
   }
   const bool may_return = std::ranges::any_of(partition->replicas, [&](const auto& replica) {

@@ -12,15 +12,16 @@ namespace conclave::broker {
 
 ReplicaOpener::ReplicaOpener(const Options& options, std::shared_ptr<DataDirectory> directory,
                              FileSystem& fs, LocalPartitionRegistry& partitions,
-                             DirtyReplicaQueue& pending, const Clock& clock)
+                             DirtyReplicaQueue& pending, DelayMeter& delays, const Clock& clock)
     : directory_(std::move(directory)),
       partitions_(partitions),
       pending_(pending),
       space_(fs, directory_->path(), options.free_bytes_min, options.shards),
       set_aside_(fs, directory_->set_aside_path()),
       tail_budget_(options.tail_memory),
-      context_{options.self, options.replica_lag_time_max, clock, space_, write_failures_,
-               set_aside_} {
+      context_{
+          options.self, options.replica_lag_time_max, clock, space_, write_failures_, set_aside_,
+          delays} {
   context_.on_damage = [this](const PartitionId& id) {
     partitions_.DamageFound(id);
     if (on_damage_) on_damage_(id);

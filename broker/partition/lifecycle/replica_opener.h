@@ -14,6 +14,7 @@
 #include "broker/log/log_tail_cache.h"
 #include "broker/log/partition_log.h"
 #include "broker/partition/disk/data_directory.h"
+#include "broker/partition/disk/delay_meter.h"
 #include "broker/partition/disk/free_space_monitor.h"
 #include "broker/partition/disk/truncated_record_store.h"
 #include "broker/partition/disk/write_failure_tracker.h"
@@ -55,7 +56,8 @@ class ReplicaOpener {
   using OpenedLog = absl::StatusOr<std::unique_ptr<log::PartitionLog>>;
 
   ReplicaOpener(const Options& options, std::shared_ptr<DataDirectory> directory, FileSystem& fs,
-                LocalPartitionRegistry& partitions, DirtyReplicaQueue& pending, const Clock& clock);
+                LocalPartitionRegistry& partitions, DirtyReplicaQueue& pending, DelayMeter& delays,
+                const Clock& clock);
 
   // Applies `replica.lag.time.max.ms` to all current and future leaders.
   void SetLagTimeMax(Duration time);

@@ -137,7 +137,9 @@ Future<std::optional<size_t>> Scrubber::CheckNextBatches() {
   const Future<bool>::Promise done;
   FileRead<log::LogRead> read(
       parts_.reads, {"scrubber"}, *replica, *std::move(reader),
-      [](log::LogReader& files) { return files.Read(kScrubReadBytes); },
+      [fs = &parts_.fs](log::LogReader& files) {
+        return files.CheckFilesAndRead(*fs, kScrubReadBytes);
+      },
       [done] { done.Set(true); });
   co_await done.future();
   replica = parts_.partitions.FindReplica(id);

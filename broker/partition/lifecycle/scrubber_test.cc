@@ -48,6 +48,13 @@ TEST_F(ScrubberTest, FindsAFlippedBitAtItsLimitedRate) {
   EXPECT_LT(scrubber_->Age().value(), Duration::Seconds(60));
 }
 
+TEST_F(ScrubberTest, FindsThatAnOpenSegmentWasRemoved) {
+  ASSERT_TRUE(world_.fs->RemoveFile("data/t-3/00000000000000000000.log").ok());
+  Pass(30);
+  EXPECT_TRUE(IsDamaged(3));
+  EXPECT_FALSE(IsDamaged(4));
+}
+
 TEST_F(ScrubberTest, ContinuesAfterARestart) {
   Pass(20);
   Damage(0);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "broker/log/segments/log_damage.h"
 #include "broker/partition/disk/free_space_monitor.h"
 #include "broker/partition/disk/write_failure_tracker.h"
 #include "broker/partition/replica/replica.h"
@@ -51,11 +52,14 @@ absl::StatusOr<log::AppendResult> LogAppender::AppendAsLeader(const Buffer& batc
   FreeSpaceMonitor& space = replica_.context().space;
   space.AboutToWrite(batch.size());
   if (!space.Check().ok() && !header.is_control() && !MayUseReserve()) return space.Check();
+  const MonotonicTime started = replica_.context().clock.Now();
   auto appended = replica_.log().AppendAsLeader(batch, header, LeaderEpochNow(), TakeAppendTime());
+  const MonotonicTime now = replica_.context().clock.Now();
+  replica_.context().delays.AddAppend(now - started);
   if (appended.ok() && appended->duplicate) return appended;
   AfterAppend(appended.status());
   if (!appended.ok()) return appended;
-  replica_.leader()->Appended(replica_.log().log_end(), replica_.context().clock.Now());
+  replica_.leader()->Appended(replica_.log().log_end(), now);
   ReplicaTraffic& traffic = replica_.traffic();
   traffic.appended_bytes += batch.size();
   traffic.topic->received_bytes += batch.size();
@@ -79,7 +83,9 @@ absl::Status LogAppender::AppendAsFollower(const Buffer& batches) {
   const auto is_marker = [](const PlacedBatch& batch) { return batch.header.is_control(); };
   if (!room.ok() && !std::ranges::all_of(checked, is_marker) && (is_new || !MayUseReserve()))
     return room;
+  const MonotonicTime started = replica_.context().clock.Now();
   absl::Status appended = replica_.log().AppendAsFollower(batches, checked, TakeAppendTime());
+  replica_.context().delays.AddAppend(replica_.context().clock.Now() - started);
   AfterAppend(appended);
   return appended;
 }
@@ -102,6 +108,10 @@ void LogAppender::FailWaiting(const absl::Status& why) {
 // After a failed write, a sync of the segments shows whether the disk still works. If that fails,
 // too, the broker ends. While the journal has all earlier records, no sync would be due by itself.
 void LogAppender::AfterAppend(const absl::Status& result) {
+  if (!result.ok() && log::DamageOf(result)) {
+    replica_.NoteDamage(result);
+    if (replica_.damage()) return;
+  }
   if (ErrorCodeOf(result) == v1::STORAGE_ERROR) replica_.syncs().RequestSegmentSync();
   replica_.ReportWrite(WriteFailureTracker::Operation::kAppend, result);
 }

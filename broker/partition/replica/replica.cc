@@ -223,12 +223,18 @@ void Replica::BeginTruncation(Offset end) {
 
 void Replica::BeginReset(Offset offset, const v1::RememberedProducers& producers,
                          std::optional<LeaderEpoch> epoch_before) {
-  const bool may_be_last_copy = metadata_.tier.HasRecords() && metadata_.tier.is_incomplete;
+  // The logs have not diverged if the leader's last deleted record has this log's last epoch.
+  const bool may_have_diverged = metadata_.was_not_compared && epoch_before != log_->last_epoch() &&
+                                 log_->log_start() < log_->log_end();
+  const bool may_be_last_copy =
+      may_have_diverged || (metadata_.tier.HasRecords() && metadata_.tier.is_incomplete);
   LOG(WARNING)
       << name_ << ": deletes its log, which ends at offset " << log_->log_end()
       << ", and copies the leader's log, which starts at offset " << offset
       << " (reason: " << DeletionReason::kRecopied << ")"
-      << (may_be_last_copy ? ". It first sets its records aside, because the bucket lacks objects"
+      << (may_have_diverged  ? ". It first sets its records aside, because the leader was elected "
+                               "without a comparison with them"
+          : may_be_last_copy ? ". It first sets its records aside, because the bucket lacks objects"
           : metadata_.tier.HasRecords()
               ? ". The bucket has the earlier records"
               : ". Retention or compaction has removed records there that this replica has missed");

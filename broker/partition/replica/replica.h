@@ -139,6 +139,9 @@ class Replica final : private replication::LeaderLog, private replication::Follo
   PendingTruncation* truncation() { return truncation_ ? &*truncation_ : nullptr; }
   void FinishTruncation(const absl::Status& result);
 
+  // Marks the replica as damaged if `status` is a DamageError.
+  void NoteDamage(const absl::Status& status) const;
+
   // --- Pending changes; for DirtyReplicaProcessor ---
 
   // Sets whether the replica waits for ProcessPending(). Returns true if that is a change.
@@ -171,8 +174,6 @@ class Replica final : private replication::LeaderLog, private replication::Follo
   absl::Status Append(const Buffer& batches) override {
     return appender_.AppendAsFollower(batches);
   }
-
-  void NoteDamage(const absl::Status& status) const;
 
   const log::PartitionIdentity identity_;
   const uint64_t incarnation_;

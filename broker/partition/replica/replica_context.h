@@ -3,6 +3,7 @@
 
 #include <functional>
 
+#include "broker/partition/disk/delay_meter.h"
 #include "broker/partition/disk/free_space_monitor.h"
 #include "broker/partition/disk/truncated_record_store.h"
 #include "broker/partition/disk/write_failure_tracker.h"
@@ -21,7 +22,8 @@ struct ReplicaContext {
   FreeSpaceMonitor& space;
   WriteFailureTracker& write_failures;
   TruncatedRecordStore& set_aside;
-  // Called during a read that finds the first damaged records of a log.
+  DelayMeter& delays;
+  // Called during a read or an append that finds the first damaged records of a log.
   std::function<void(const PartitionId&)> on_damage = nullptr;
   // Called when a read finds that the log needs maintenance, such as an index repair. It must add
   // the replica to the DirtyReplicaQueue.

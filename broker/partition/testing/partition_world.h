@@ -10,6 +10,7 @@
 
 #include "broker/log/testing/log_testing.h"
 #include "broker/partition/disk/data_directory.h"
+#include "broker/partition/disk/delay_meter.h"
 #include "broker/partition/disk/disk_hang_detector.h"
 #include "broker/partition/disk/file_work_queue.h"
 #include "broker/partition/disk/shard_run_state.h"
@@ -58,7 +59,7 @@ class PartitionWorld {
         opener({.self = BrokerId(1),
                 .replica_lag_time_max = Duration::Seconds(10),
                 .tail_memory = MemoryShare(tail_bytes)},
-               directory, *fs, partitions, pending, clock) {}
+               directory, *fs, partitions, pending, delays, clock) {}
   ~PartitionWorld() { partitions.TakeReplicas(); }
 
   static PartitionId Id(int32_t partition) {
@@ -137,6 +138,7 @@ class PartitionWorld {
   ShardRunState run_state;
   LocalPartitionRegistry partitions;
   DirtyReplicaQueue pending;
+  DelayMeter delays;
   ReplicaOpener opener;
   FileChangeRunner changes{partitions, pending, run_state, file_work, disk_watch, clock};
   LeadershipLease lease{partitions, pending, executor, [](const auto&) {}};

@@ -58,6 +58,7 @@ class PosixFile : public File {
 
   absl::Status Append(const Buffer& bytes) override {
     ASSIGN_OR_RETURN(const auto lease, BeginChange());
+    if (WasRemoved(lease.fd())) return IoError("append to", path(), ENOENT);
     std::vector<iovec> parts;
     parts.reserve(bytes.slices().size());
     for (const Slice& slice : bytes.slices()) {
@@ -206,6 +207,14 @@ class PosixFile : public File {
     auto lease = descriptors_->Use(file_);
     if (lease.ok()) lease->set_changes_file();
     return lease;
+  }
+
+  // Linux accepts writes to a file without a name, and discards them when the process ends. Some
+  // file systems report no links for any file, so the path decides.
+  bool WasRemoved(int fd) const {
+    struct stat opened, named;
+    return fstat(fd, &opened) == 0 && opened.st_nlink == 0 &&
+           (stat(path().c_str(), &named) != 0 || named.st_ino != opened.st_ino);
   }
 
   absl::Status SyncSince(std::chrono::steady_clock::time_point start) {

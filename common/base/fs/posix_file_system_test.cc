@@ -178,6 +178,13 @@ TEST_F(ManyFilesTest, ADeletedFileCannotBeOpenedAgain) {
   EXPECT_FALSE(*fs_.Exists(Path("a")));
 }
 
+TEST_F(ManyFilesTest, AnOpenFileRefusesAppendsAfterItsRemoval) {
+  const auto file = Create("open");
+  Append(*file, "a");
+  ASSERT_EQ(unlink(Path("open").c_str()), 0);
+  EXPECT_TRUE(absl::IsNotFound(file->Append(Buffer(std::string("b")))));
+}
+
 TEST_F(ManyFilesTest, AnotherFileAtTheSamePathIsNotUsed) {
   const auto file = CreateClosed("a", "bytes");
   ASSERT_TRUE(fs_.RemoveFile(Path("a")).ok());

@@ -52,6 +52,8 @@ inline constexpr FeatureLevel kShareLockLevel = 6;
 inline constexpr FeatureLevel kQuorumFlushLevel = 6;
 // This level adds the demotion of slow brokers.
 inline constexpr FeatureLevel kDemotionLevel = 6;
+// Partition::not_compared may name brokers whose replicas a move has removed.
+inline constexpr FeatureLevel kFormerReplicaLevel = 6;
 // Only programs that are built for tests support this level. It includes all production levels.
 inline constexpr FeatureLevel kTestLevel = 1000;
 

@@ -213,8 +213,7 @@ absl::Status CheckPartition(const Partition& partition) {
       {&partition.elr, "the ELR"},
       {&partition.stopped_uncleanly, "the list of uncleanly stopped replicas"},
       {&partition.adding, "the list of added replicas"},
-      {&partition.removing, "the list of removed replicas"},
-      {&partition.not_compared, "the list of replicas that were not compared"}};
+      {&partition.removing, "the list of removed replicas"}};
   for (const auto& [subset, name] : subsets) {
     RETURN_IF_ERROR(CheckSubset(partition, *subset, name));
   }

@@ -89,7 +89,8 @@ struct Partition {
   std::vector<BrokerId> adding;
   std::vector<BrokerId> removing;
   // Out-of-sync replicas that may have acknowledged records which the leader lacks. The leader was
-  // elected without a comparison of its log with their logs.
+  // elected without a comparison of its log with their logs. A broker stays in this list if a move
+  // removes its replica.
   std::vector<BrokerId> not_compared;
   // The unfinished move of the replicas, if any. PartitionRecord documents this and the next
   // fields.

@@ -220,6 +220,22 @@ TEST_F(RegistrationTest, AfterUncleanStopsTheReplicaThatReportsTheLatestLogEndLe
   EXPECT_EQ(log.size(), before) << "a repeated report must change nothing";
 }
 
+TEST_F(RegistrationTest, AnUncleanElectionSaysHowToGiveUpTheDamageOfALeader) {
+  Start(1);
+  const TopicId topic = Create("t", {{1}});
+  auto heartbeat = HeartbeatOf(1);
+  v1::DamagedReplica& damaged = *heartbeat.add_damaged();
+  damaged.set_topic_id(topic.ToBytes());
+  damaged.set_open(true);
+  Beat(heartbeat);
+  v1::ElectLeadersRequest elect;
+  elect.set_topic("t");
+  elect.set_type(v1::ELECTION_TYPE_UNCLEAN);
+  const v1::Error error = Do(core.ElectLeaders(elect, now)).partitions(0).error();
+  EXPECT_NE(error.message().find("truncate --size"), std::string::npos) << error.message();
+  EXPECT_EQ(P(topic).leader, BrokerId(1));
+}
+
 TEST_F(RegistrationTest, ReportedDamageIsHandledBeforeTheBrokerIsUnfenced) {
   Start(1);
   const TopicId topic = Create("t", {{1}});

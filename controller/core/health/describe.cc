@@ -24,10 +24,11 @@ std::string NoteOf(const PartitionId& id, const Partition& partition,
                    const ReplicaReports& reports) {
   std::vector<std::string> notes;
   if (!partition.note.empty()) notes.push_back(partition.note);
-  if (partition.note.empty() && !partition.not_compared.empty()) {
+  const std::vector<BrokerId> not_compared = partition.InAssignmentOrder(partition.not_compared);
+  if (partition.note.empty() && !not_compared.empty()) {
     notes.push_back(absl::StrCat(
         "a leader was elected without comparing its log with the logs on ",
-        BrokerNames(partition.not_compared),
+        BrokerNames(not_compared),
         ". If these have records that the leader lacks, their brokers set the records aside"));
   }
   for (const PartitionReplica& replica : partition.replicas) {

@@ -37,7 +37,7 @@ class IsrChange {
     after->partition_epoch = before_->partition_epoch + 1;
     MaybeFinishReassignment(
         *before_, [this](BrokerId broker) { return image_.FindBroker(broker)->IsEligible(); },
-        *after);
+        image_.feature_level(), *after);
     if (IsSynced()) after->flush_policy = WantedFlushPolicy(configs(), *after);
     return after;
   }

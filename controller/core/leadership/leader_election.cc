@@ -7,6 +7,7 @@
 #include "common/base/error/status_macros.h"
 #include "controller/core/base/batch_builder.h"
 #include "controller/core/base/named_partitions.h"
+#include "controller/core/base/partition_note.h"
 #include "controller/core/leadership/leadership_plan.h"
 
 namespace conclave::controller {
@@ -16,6 +17,14 @@ absl::Status ElectionError(v1::ElectionType type, const std::string& name,
                            const Partition& partition) {
   const std::string leader = absl::StrCat("broker ", partition.leader.value(), " leads ", name);
   if (type == v1::ELECTION_TYPE_UNCLEAN) {
+    if (partition.leader != kNoBroker && HasDamageNote(partition, partition.leader)) {
+      return MakeError(
+          v1::INVALID_REQUEST, leader,
+          ", and still serves the records that are not damaged. To give up the damaged records "
+          "and all later ones, stop that broker, save a copy of the damaged file, cut the file "
+          "with 'truncate --size BYTE FILE', start the broker, and repeat this command. 'conclave "
+          "cluster health' names the file and the byte");
+    }
     if (partition.leader != kNoBroker) {
       return MakeError(
           v1::ELECTION_NOT_NEEDED,

@@ -26,7 +26,9 @@ void Erase(std::vector<BrokerId>& brokers, BrokerId broker) {
 void AddNotCompared(Partition& partition, std::vector<BrokerId> brokers) {
   brokers.insert(brokers.end(), partition.not_compared.begin(), partition.not_compared.end());
   Erase(brokers, partition.leader);
-  partition.not_compared = partition.InAssignmentOrder(brokers);
+  std::erase_if(partition.not_compared, [&](BrokerId each) { return partition.HasReplica(each); });
+  for (const BrokerId broker : partition.InAssignmentOrder(brokers))
+    partition.not_compared.push_back(broker);
 }
 
 // Call this if replicas outside the ISR may lack committed records from now on.
@@ -662,7 +664,8 @@ void LeadershipPlan::AddRecords(BatchBuilder& builder) const {
     Partition after = edited;
     if (after.leader != kNoBroker && after.isr.size() >= MinimumOf(id)) ClearElr(after);
     MaybeFinishReassignment(
-        before, [&](BrokerId broker) { return IsEligible(broker, after); }, after);
+        before, [&](BrokerId broker) { return IsEligible(broker, after); }, image_.feature_level(),
+        after);
     AddChange(id, before, std::move(after), builder);
   }
 }

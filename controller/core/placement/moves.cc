@@ -40,12 +40,13 @@ Partition BeginMove(const MetadataImage& image, const Partition& before,
   for (PartitionReplica& replica : target) {
     if (before.HasReplica(replica.broker)) replica.directory = before.DirectoryOn(replica.broker);
   }
-  Partition after = BeginReassignment(before, target);
+  Partition after = BeginReassignment(before, target, image.feature_level());
   after.move.reset();
   if (after.IsReassigned() && image.feature_level() >= kBalanceLevel)
     after.move = NextMove(before, reason);
   MaybeFinishReassignment(
-      before, [&](BrokerId broker) { return image.FindBroker(broker)->IsEligible(); }, after);
+      before, [&](BrokerId broker) { return image.FindBroker(broker)->IsEligible(); },
+      image.feature_level(), after);
   return after;
 }
 

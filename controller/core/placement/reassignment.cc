@@ -3,8 +3,19 @@
 #include <algorithm>
 
 namespace conclave::controller {
+namespace {
 
-Partition BeginReassignment(const Partition& before, const std::vector<PartitionReplica>& target) {
+// A broker that loses its replica stays in `not_compared`, so that it keeps its log. Older nodes
+// refuse such a list.
+void LimitNotCompared(FeatureLevel level, Partition& partition) {
+  if (level < kFormerReplicaLevel)
+    partition.not_compared = partition.InAssignmentOrder(partition.not_compared);
+}
+
+}  // namespace
+
+Partition BeginReassignment(const Partition& before, const std::vector<PartitionReplica>& target,
+                            FeatureLevel level) {
   Partition after = before;
   after.replicas = target;
   after.adding.clear();
@@ -26,7 +37,7 @@ Partition BeginReassignment(const Partition& before, const std::vector<Partition
   after.isr = after.InAssignmentOrder(before.isr);
   after.elr = after.InAssignmentOrder(before.elr);
   after.stopped_uncleanly = after.InAssignmentOrder(before.stopped_uncleanly);
-  after.not_compared = after.InAssignmentOrder(before.not_compared);
+  LimitNotCompared(level, after);
   // Raises the leader epoch. A new broker may have had a replica of this partition before and
   // deleted it. Its acknowledgements must not belong to an epoch in which its old log may have been
   // counted.
@@ -35,7 +46,8 @@ Partition BeginReassignment(const Partition& before, const std::vector<Partition
 }
 
 void MaybeFinishReassignment(const Partition& before,
-                             const std::function<bool(BrokerId)>& is_eligible, Partition& after) {
+                             const std::function<bool(BrokerId)>& is_eligible, FeatureLevel level,
+                             Partition& after) {
   if (!after.IsReassigned() || after.leader == kNoBroker) return;
   // A replica that leaves may have one of only two synced copies. The leader soon reports that all
   // have synced.
@@ -74,7 +86,7 @@ void MaybeFinishReassignment(const Partition& before,
   // All replicas are in sync, so each of them has every committed record.
   after.elr.clear();
   after.stopped_uncleanly.clear();
-  after.not_compared.clear();
+  LimitNotCompared(level, after);
 }
 
 }  // namespace conclave::controller

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "common/base/types/ids.h"
+#include "common/data/feature/release.h"
 #include "common/data/metadata/partition.h"
 
 namespace conclave::controller {
@@ -19,13 +20,15 @@ namespace conclave::controller {
 // preferred leader. The caller must increase the partition epoch. New replicas of an earlier
 // reassignment that are not in `target` are removed at once, unless the partition may still need
 // their records.
-Partition BeginReassignment(const Partition& before, const std::vector<PartitionReplica>& target);
+Partition BeginReassignment(const Partition& before, const std::vector<PartitionReplica>& target,
+                            FeatureLevel level);
 
 // Completes the reassignment of `after` if all replicas of the target are in sync and one of them
 // can lead. `before` is the partition in the image. If the leader changes or a replica is removed,
 // the leader epoch becomes greater than in `before`, as in Kafka.
 void MaybeFinishReassignment(const Partition& before,
-                             const std::function<bool(BrokerId)>& is_eligible, Partition& after);
+                             const std::function<bool(BrokerId)>& is_eligible, FeatureLevel level,
+                             Partition& after);
 
 }  // namespace conclave::controller
 

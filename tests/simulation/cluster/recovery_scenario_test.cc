@@ -61,10 +61,10 @@ class RecoveryScenario : public Scenario {
     ASSERT_TRUE(AwaitOtherLeader(kTimeout));
     cluster_.RunFor(Duration::Seconds(1));
   }
-  void ExpectFormerLeaderToJoinAfterDeletion() {
+  void ExpectFormerLeaderToJoinAfterDeletion(int log_start = 25) {
     ElectAnotherUncleanly();
-    Write(30);
-    DeleteBefore(25);
+    Write(log_start + 5);
+    DeleteBefore(log_start);
     acknowledged_.clear();
     plane().Start(leader_);
     ExpectWholeAndNothingLost();
@@ -98,6 +98,25 @@ TEST_P(RecoveryScenario, HealthNamesAConnectionThatOnlyAFailoverWouldNeed) {
             NodeLabel(BrokerId(leader_)) + " cannot reach " + NodeLabel(NodeId(standby)));
   plane().wire().HealAll();
   EXPECT_TRUE(Findings(v1::HEALTH_PROBLEM_CONNECTION_FAILS).empty());
+}
+
+TEST_P(RecoveryScenario, ANodeIsNotSafeToStopIfTheOthersCannotReachEachOther) {
+  v1::CheckStopRequest broker, controller;
+  broker.set_broker_id(leader_);
+  controller.set_controller_id(
+      Ask(active_, admin_methods::kDescribeQuorum, v1::DescribeQuorumRequest())
+          .value()
+          .leader_id());
+  const auto obstacles = [this](const v1::CheckStopRequest& request) {
+    return Ask(active_, admin_methods::kCheckStop, request).value().obstacles_size();
+  };
+  const int follower = Others(leader_).back();
+  cluster_.CutOff(Others(leader_).front(), follower, follower + 1);
+  EXPECT_EQ(obstacles(broker), 2);
+  EXPECT_EQ(obstacles(controller), 0);
+  const int standby = (active_ + 1) % kFirstBroker;
+  cluster_.CutOff((active_ + 2) % kFirstBroker, standby, standby + 1);
+  EXPECT_EQ(obstacles(controller), 2);
 }
 
 TEST_P(RecoveryScenario, BrokersRegisterAlthoughTheyCannotReachTheActiveController) {
@@ -170,6 +189,29 @@ TEST_P(RecoveryScenario, AFormerLeaderJoinsIfItsLogStartsAfterTheEndOfTheUnclean
   WriteAlone();
   DeleteBefore(50);
   ExpectFormerLeaderToJoinAfterDeletion();
+}
+
+TEST_P(RecoveryScenario, AFormerLeaderSetsRecordsAsideThatTheNewLogStartHasPassed) {
+  WriteAlone();
+  ExpectFormerLeaderToJoinAfterDeletion(/*log_start=*/100);
+}
+
+TEST_P(RecoveryScenario, AFormerLeaderKeepsItsLogIfAMoveHasDroppedItUncompared) {
+  WriteAlone();
+  ElectAnotherUncleanly();
+  v1::ReassignPartitionsRequest move;
+  move.set_topic("t");
+  for (const int broker : Others(leader_)) move.add_brokers(broker);
+  ASSERT_EQ(cluster_.Reassign(move), "");
+  cluster_.RunFor(Duration::Seconds(5));
+  // A clean election removes the note of the unclean one.
+  const int unclean = cluster_.LeaderOf("t", 0);
+  plane().Kill(unclean);
+  cluster_.RunFor(Duration::Seconds(10));
+  ASSERT_EQ(cluster_.StateOf("t", 0)->note, "");
+  for (const int broker : {unclean, leader_}) plane().Start(broker);
+  cluster_.RunFor(Duration::Seconds(90));
+  EXPECT_EQ(plane().DiskOf(leader_).List("data/stray").value().size(), 1u);
 }
 
 class ShareResetScenario : public RecoveryScenario {};
