@@ -212,9 +212,13 @@ class PosixFile : public File {
   // Linux accepts writes to a file without a name, and discards them when the process ends. Some
   // file systems report no links for any file, so the path decides.
   bool WasRemoved(int fd) const {
-    struct stat opened, named;
-    return fstat(fd, &opened) == 0 && opened.st_nlink == 0 &&
-           (stat(path().c_str(), &named) != 0 || named.st_ino != opened.st_ino);
+    // Unlike fstat(), this call does not ask for the times of the file. After such a question,
+    // Linux 6.13 and later update the inode at the next write.
+    struct statx opened;
+    if (statx(fd, "", AT_EMPTY_PATH, STATX_NLINK | STATX_INO, &opened) != 0) return false;
+    struct stat named;
+    return opened.stx_nlink == 0 &&
+           (stat(path().c_str(), &named) != 0 || named.st_ino != opened.stx_ino);
   }
 
   absl::Status SyncSince(std::chrono::steady_clock::time_point start) {
