@@ -286,7 +286,7 @@ void BrokerNode::Start(const std::string& endpoint,
 void BrokerNode::AddReports(v1::BrokerHeartbeat& heartbeat) {
   shards_.AddReports(heartbeat);
   contact_service_.AddReports(heartbeat);
-  // On a very slow link, each stream ends before its first reply arrives.
+  // Unanswered heartbeats count, too. On a very slow link, the broker never gets a reply in time.
   if (const auto since = session_->waiting_since()) response_timer_.AddWaitSince(*since);
   if (const auto response = response_timer_.TakeIfDue()) {
     heartbeat.mutable_delays()->set_response_ms(static_cast<uint32_t>(response->milliseconds()));

@@ -103,7 +103,7 @@ void SurveySettings(LeaderRole& leader, const v1::DescribeSettingsRequest&,
               leader.executor(), describe, /*with_settings=*/true);
 }
 
-// Adds the obstacles that the states of the nodes and partitions cause to `response`.
+// Checks whether the quorum or any partition needs the node, adds that to `response`, and responds.
 void FinishStopCheck(LeaderRole& leader, Duration silence, const v1::CheckStopRequest& request,
                      v1::CheckStopResponse response, Responder<v1::CheckStopResponse> respond) {
   const auto answer = [response](absl::StatusOr<std::vector<v1::HealthFinding>> obstacles)

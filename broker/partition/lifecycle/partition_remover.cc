@@ -91,7 +91,8 @@ LogRemover::Fate PartitionRemover::FateOfDeleted(const PartitionId& id, bool is_
     return is_due ? Fate::kKeep : Fate::kWait;
   if (partition == nullptr) return is_due ? Fate::kDelete : Fate::kWait;
   if (partition->leader != kNoBroker) {
-    // In both cases, the leader may lack records that this log has.
+    // The leader may lack this log's records if the partition has a note, or after an election that
+    // has not compared the two logs.
     if (!partition->note.empty() || partition->WasNotCompared(shard_.broker)) return Fate::kKeep;
     return is_due ? Fate::kDelete : Fate::kWait;
   }

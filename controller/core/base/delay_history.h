@@ -26,7 +26,7 @@ class DelayHistory {
   bool StaysSlow() const { return samples_.count() >= 3 || seconds_.count() >= 8; }
 
  private:
-  // With this limit, a single outage is never enough.
+  // One sample counts for at most this long, so that a single outage causes no demotion.
   static constexpr int64_t kMaxSecondsOfSample = 4;
 
   std::bitset<7> samples_;

@@ -5,8 +5,8 @@
 namespace conclave::controller {
 namespace {
 
-// A broker that loses its replica stays in `not_compared`, so that it keeps its log. Older nodes
-// refuse such a list.
+// Removes the brokers without a replica from `not_compared` if the feature level is too low for
+// them. Otherwise they stay in the list, which tells them to keep their old logs.
 void LimitNotCompared(FeatureLevel level, Partition& partition) {
   if (level < kFormerReplicaLevel)
     partition.not_compared = partition.InAssignmentOrder(partition.not_compared);
