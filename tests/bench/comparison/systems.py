@@ -57,24 +57,24 @@ def of_rabbitmq(rabbitmq):
 @contextlib.contextmanager
 def _tuned(cluster, uses_quorum):
     """Sets the flush policy. Ends a demotion afterwards, so that the next load gains nothing from it."""
-    # Versions up to 0.4.0 have neither feature.
-    is_supported = "demote" in cluster.must("broker", "--help")
-    if is_supported:
-        cluster.must("config", "set", f"log.flush.policy={'quorum' if uses_quorum else 'fsync'}")
+    cluster.must("config", "set", f"log.flush.policy={'quorum' if uses_quorum else 'fsync'}")
     yield
-    if is_supported:
-        cluster.must("config", "set", "broker.demotion.min.delay.ms=0")
-        wait_until(lambda: "demoted" not in cluster.must("broker", "list"), "no broker is demoted")
-        cluster.must("config", "unset", "broker.demotion.min.delay.ms")
+    cluster.must("config", "set", "broker.demotion.min.delay.ms=0")
+    wait_until(lambda: "demoted" not in cluster.must("broker", "list"), "no broker is demoted")
+    cluster.must("config", "unset", "broker.demotion.min.delay.ms")
 
 
 def of_conclave(cluster):
+    """Call this while the cluster's version is selected, because it asks the command of that version."""
     described, brokers = cluster.description, cluster.nodes("broker")
     connection = ["-bootstrap", described["kafka_bootstrap"]]
     if described["secure"]:
         connection += ["-ca-file", described["ca_file"], "-password-file", described["admin_password_file"]]
-    return System(connection, [node["pid"] for node in brokers], [Path(node["data_dir"]) for node in brokers],
-                  tuned=lambda uses_quorum: _tuned(cluster, uses_quorum))
+    system = System(connection, [node["pid"] for node in brokers], [Path(node["data_dir"]) for node in brokers])
+    # Versions up to 0.4.0 have neither demotion nor flush.policy=quorum.
+    if "demote" not in cluster.must("broker", "--help"):
+        return system
+    return system._replace(tuned=lambda uses_quorum: _tuned(cluster, uses_quorum))
 
 
 def start_conclave(context, stack, settings=(), secure=False, places=None):
