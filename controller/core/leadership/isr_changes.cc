@@ -12,13 +12,20 @@
 #include "common/data/metadata/topic.h"
 #include "controller/core/base/batch_builder.h"
 #include "controller/core/base/broker_records.h"
-#include "controller/core/base/flush_policy.h"
 #include "controller/core/leadership/leadership_plan.h"
 #include "controller/core/placement/moves.h"
 #include "controller/core/placement/reassignment.h"
 
 namespace conclave::controller {
 namespace {
+
+// Returns the flush policy that a partition gets when its ISR has synced all committed records.
+// `configs` are its topic's settings. LeaderReplica::WantedPolicy() must agree.
+v1::FlushPolicy WantedFlushPolicy(const ConfigMap& configs, const Partition& partition) {
+  return UsesSyncQuorum(configs) && partition.isr.size() >= 3 && !partition.IsMoving()
+             ? v1::FLUSH_POLICY_QUORUM
+             : v1::FLUSH_POLICY_FSYNC;
+}
 
 // Checks the change of one partition in a request.
 class IsrChange {

@@ -11,7 +11,6 @@
 #include "common/data/config/topic_config.h"
 #include "common/data/metadata/topic_name.h"
 #include "controller/core/base/batch_builder.h"
-#include "controller/core/base/flush_policy.h"
 #include "controller/core/base/unknown_topic.h"
 #include "controller/core/placement/placement.h"
 #include "controller/core/topics/creation_limits.h"
@@ -64,7 +63,10 @@ Partition NewPartition(const MetadataImage& image, const ReplicaReports& reports
   // If no follower reaches the leader, all of them stay, because one of them will take over.
   if (connected.size() >= std::max<size_t>(EffectiveMinInsyncReplicas(configs, brokers.size()), 2))
     partition.isr = std::move(connected);
-  partition.flush_policy = WantedFlushPolicy(configs, partition);
+  // FLUSH_POLICY_QUORUM needs three logs, and a broker may have no room for a new one. So the
+  // partition gets that policy only when its leader reports that the whole ISR has answered.
+  partition.flush_policy =
+      IsUnsyncedAcknowledged(configs) ? v1::FLUSH_POLICY_REPLICATED : v1::FLUSH_POLICY_FSYNC;
   return partition;
 }
 

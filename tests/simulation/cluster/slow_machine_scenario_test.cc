@@ -89,7 +89,7 @@ TEST_P(SlowMachineScenario, ADemotedBrokerReplacesOneThatDies) {
 
 TEST_P(SlowMachineScenario, WithQuorumTheIsrShrinksDuringAStallAndOneDiskNeverReturns) {
   Create("quorum");
-  ASSERT_TRUE(State().HasSyncQuorum());
+  ASSERT_TRUE(cluster_.RunUntil(kTimeout, [this] { return State().HasSyncQuorum(); }));
   const int leaving = Others(Victim())[0];
   const int lost = Others(Victim())[1];
   plane().HangDisk(Victim(), Duration::Seconds(4), 0);
@@ -108,6 +108,23 @@ TEST_P(SlowMachineScenario, WithQuorumTheIsrShrinksDuringAStallAndOneDiskNeverRe
   plane().Start(lost);
   Finish();
   EXPECT_TRUE(State().HasSyncQuorum());
+}
+
+TEST_P(SlowMachineScenario, WithQuorumANewPartitionNeedsNoOperatorIfOnlyOneBrokerHadRoomForIt) {
+  ASSERT_EQ(cluster_.CreateTopic("other", 1, 3), "");
+  ASSERT_TRUE(cluster_.RunUntil(kTimeout, [this] { return cluster_.IsWhole("other"); }));
+  for (const int node : Others(Victim()))
+    plane().DiskOf(node).SetCapacity(plane().DiskOf(node).used_bytes());
+  ASSERT_EQ(cluster_.CreateTopic("t", 1, 3, {{"flush.policy", "quorum"}}), "");
+  ASSERT_TRUE(cluster_.RunUntil(kTimeout, [this] { return State().isr.size() == 1; }));
+  for (const int node : Others(-1)) plane().Crash(node);
+  for (const int node : Others(-1)) {
+    plane().DiskOf(node).SetCapacity(UINT64_MAX);
+    plane().Start(node);
+  }
+  cluster_.RunFor(Duration::Seconds(10));
+  ExpectWholeAndNothingLost();
+  EXPECT_TRUE(cluster_.RunUntil(kTimeout, [this] { return State().HasSyncQuorum(); }));
 }
 
 TEST_P(SlowMachineScenario, AnAbandonedCopyDoesNotStopOtherCopies) {
