@@ -30,8 +30,11 @@ std::vector<v1::Acl> AclsNotIn(const std::vector<v1::Acl>& acls,
   return rest;
 }
 
-bool DeniesRole(const v1::Acl& acl) {
-  return acl.deny() && acl.principal().starts_with(kRolePrefix);
+void AddDenyingRoles(const std::vector<v1::Acl>& acls, std::set<std::string>& roles) {
+  for (const v1::Acl& acl : acls) {
+    if (acl.deny() && acl.principal().starts_with(kRolePrefix))
+      roles.insert(acl.principal().substr(kRolePrefix.size()));
+  }
 }
 
 Plan::Results CreateAclsAt(AdminSession& session, const std::vector<v1::Acl>& acls) {
@@ -107,18 +110,35 @@ absl::Status AclSection::Load(AdminSession& session) {
 
 absl::StatusOr<std::string> AclSection::Export() const { return AclsToToml(current_); }
 
-void AclSection::AddPrerequisites(const ApplyOptions& options, AdminSession* session,
-                                  Plan& plan) const {
-  std::vector<v1::Acl> added = AclsNotIn(wanted_, current_);
-  std::erase_if(added, [](const v1::Acl& acl) { return !DeniesRole(acl); });
-  AddAclRequests(added, /*adds=*/true, options, session, plan);
-}
-
 absl::Status AclSection::AddToPlan(const ApplyOptions& options, AdminSession* session,
                                    Plan& plan) const {
+  AddRequests(/*before_roles=*/true, options, session, plan);
+  return absl::OkStatus();
+}
+
+void AclSection::AddLastRequests(const ApplyOptions& options, AdminSession* session,
+                                 Plan& plan) const {
+  AddRequests(/*before_roles=*/false, options, session, plan);
+}
+
+void AclSection::AddRequests(bool before_roles, const ApplyOptions& options, AdminSession* session,
+                             Plan& plan) const {
+  std::set<std::string> denying;
+  AddDenyingRoles(current_, denying);
+  AddDenyingRoles(wanted_, denying);
+  const auto adds_before_roles = [&](const v1::Acl& acl) {
+    return acl.deny() ||
+           !MayAllowMore(acl.principal(), members_->wanted, members_->current, denying);
+  };
+  const auto removes_before_roles = [&](const v1::Acl& acl) {
+    return !acl.deny() &&
+           MayAllowMore(acl.principal(), members_->current, members_->wanted, denying);
+  };
   std::vector<v1::Acl> added = AclsNotIn(wanted_, current_);
   std::vector<v1::Acl> removed = AclsNotIn(current_, wanted_);
-  std::erase_if(added, DeniesRole);
+  std::erase_if(added, [&](const auto& acl) { return adds_before_roles(acl) != before_roles; });
+  std::erase_if(removed,
+                [&](const auto& acl) { return removes_before_roles(acl) != before_roles; });
   if (options.keep_denials) std::erase_if(removed, [](const v1::Acl& acl) { return acl.deny(); });
   // An ACL that denies must exist whenever the wider ACL that it restricts exists. The ACLs of
   // administrators are removed last, because the command itself may need them.
@@ -128,7 +148,6 @@ absl::Status AclSection::AddToPlan(const ApplyOptions& options, AdminSession* se
   });
   AddAclRequests(added, /*adds=*/true, options, session, plan);
   AddAclRequests(removed, /*adds=*/false, options, session, plan);
-  return absl::OkStatus();
 }
 
 }  // namespace conclave::tools

@@ -7,14 +7,18 @@
 namespace conclave::tools {
 namespace {
 
-// Plans the way from the ACLs of one table to those of a file.
-Plan PlanAcls(const std::string& current, const std::string& file, ApplyOptions options = {}) {
-  AclSection section;
+// Plans the way from the ACLs of one table to those of a file. If roles have members, the plan has
+// the entry "role" where they change.
+Plan PlanAcls(const std::string& current, const std::string& file, ApplyOptions options = {},
+              const RoleMembers& members = {}) {
+  AclSection section(std::make_shared<RoleMembers>(members));
   section.SetCurrent(AclsFromTable(FileTable::Parse(current, "current").value()).value());
   EXPECT_TRUE(section.Read(FileTable::Parse(file, "f").value()).ok());
   Plan plan;
-  section.AddPrerequisites(options, nullptr, plan);
   EXPECT_TRUE(section.AddToPlan(options, nullptr, plan).ok());
+  if (members.current != members.wanted)
+    plan.AddRequest({{PlannedChange::Action::kAdd, "role", "changes"}}, nullptr);
+  section.AddLastRequests(options, nullptr, plan);
   return plan;
 }
 
@@ -34,6 +38,34 @@ TEST(AclSectionTest, CanKeepADenialAndAddsThatOfARoleOnce) {
                              "acl = [{role = 'r', topic = 't', operation = 'read', deny = true}]",
                              {.keep_denials = true});
   EXPECT_EQ(plan.ToText(), "+ acl deny Role:r: read on topic \"t\"\n");
+}
+
+TEST(AclSectionTest, ANewMemberOfARoleNeverGetsWhatTheFileForbids) {
+  const Plan plan = PlanAcls("role = 'staff'\ntopic = ['*', 'old']\noperation = 'read'", R"(acl = [
+      {role = 'staff', topic = '*', operation = 'read'},
+      {user = 'bob', topic = 'secret', operation = 'read', deny = true}])",
+                             {}, {.wanted = {{"staff", "bob"}}});
+  EXPECT_EQ(plan.ToText(),
+            "+ acl deny User:bob: read on topic \"secret\"\n"
+            "- acl allow Role:staff: read on topic \"old\"\n"
+            "+ role changes\n");
+}
+
+TEST(AclSectionTest, AFormerMemberNeverGetsTheNewPermissionsOfARole) {
+  const Plan plan = PlanAcls("role = 'staff'\ntopic = 't'\noperation = 'read'",
+                             "acl = [{role = 'staff', topic = ['t', 'new'], operation = 'read'}]",
+                             {}, {.current = {{"staff", "bob"}}});
+  EXPECT_EQ(plan.ToText(), "+ role changes\n+ acl allow Role:staff: read on topic \"new\"\n");
+}
+
+TEST(AclSectionTest, AUserKeepsAPermissionThatMovesToARole) {
+  const Plan plan = PlanAcls("user = 'bob'\ntopic = 't'\noperation = 'read'",
+                             "acl = [{role = 'staff', topic = 't', operation = 'read'}]", {},
+                             {.wanted = {{"staff", "bob"}}});
+  EXPECT_EQ(plan.ToText(),
+            "+ acl allow Role:staff: read on topic \"t\"\n"
+            "+ role changes\n"
+            "- acl allow User:bob: read on topic \"t\"\n");
 }
 
 TEST(AclSectionTest, AnAdministratorIsProtected) {

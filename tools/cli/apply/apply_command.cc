@@ -64,11 +64,9 @@ absl::StatusOr<Sections> ReadWantedState(const ApplyArguments& arguments) {
 absl::StatusOr<Plan> MakePlan(const Sections& sections, const ApplyOptions& options,
                               AdminSession& session) {
   Plan plan;
-  for (const auto& section : sections) {
-    RETURN_IF_ERROR(section->Load(session));
-    section->AddPrerequisites(options, &session, plan);
-  }
+  for (const auto& section : sections) RETURN_IF_ERROR(section->Load(session));
   for (const auto& section : sections) RETURN_IF_ERROR(section->AddToPlan(options, &session, plan));
+  for (const auto& section : sections) section->AddLastRequests(options, &session, plan);
   return plan;
 }
 
@@ -145,7 +143,8 @@ void AddApplyCommand(Command& app, const Globals& globals, Run& run) {
       "Allow changes of ACLs and roles that take the permission to alter the cluster from a "
       "user");
   command->AddFlag("--keep-denials", arguments->options.keep_denials,
-                   "Keep the ACLs that deny something, even if they are not in the file");
+                   "Keep the ACLs that deny something, and the members of roles that have only "
+                   "such ACLs, even if they are not in the file");
   command->Footer(
       "The command checks all changes before it makes the first one. It resets the settings of a "
       "topic that the file lacks.\nIf the file has ACLs, the command removes all other ACLs. The "

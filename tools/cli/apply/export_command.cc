@@ -23,9 +23,9 @@ int ExportCluster(const Globals& globals, AdminSession& session,
   for (const auto& section : sections) {
     const absl::Status loaded = section->Load(session);
     if (loaded.ok()) continue;
-    return Report(MakeError(
-        ErrorCodeOf(loaded), "cannot export the section '", section->key(), "': ", loaded.message(),
-        absl::IsPermissionDenied(loaded) ? "\n--only selects other sections." : ""));
+    return Report(MakeError(ErrorCodeOf(loaded), "cannot export the section '", section->key(),
+                            "': ", loaded.message(),
+                            IsRetriable(loaded) ? "" : "\n--only selects other sections."));
   }
   const auto text = ExportSections(sections);
   if (!text.ok()) return Report(text.status());

@@ -9,9 +9,23 @@
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/config/group_config.h"
+#include "common/data/feature/release.h"
 #include "tools/cli/session/admin_session.h"
 
 namespace conclave::tools {
+namespace {
+
+// The release with this feature level was the first one to send `groups_with_settings`.
+constexpr FeatureLevel kListsGroupsLevel = 6;
+
+absl::Status CheckListsGroups(const v1::DescribeBrokerResponse& broker) {
+  if (broker.version().release().highest_level() >= kListsGroupsLevel) return absl::OkStatus();
+  return MakeError(v1::UNSUPPORTED_VERSION, "broker ", broker.broker_id(),
+                   " is too old to list the groups that have settings. Upgrade a broker first, or "
+                   "leave out the section 'group'");
+}
+
+}  // namespace
 
 absl::Status GroupSection::Read(const FileTable& file) {
   ASSIGN_OR_RETURN(const auto tables, file.Tables(key()));
@@ -38,7 +52,7 @@ absl::Status GroupSection::Load(AdminSession& session) {
                    session.Call(&client::AdminClient::DescribeBrokers, request));
   absl::Status listed = MakeError(v1::NOT_READY, "no broker is active, so the groups are unknown");
   for (const auto& [id, answer] : brokers) {
-    if (!listed.ok()) listed = answer.status();
+    if (!listed.ok()) listed = answer.ok() ? CheckListsGroups(*answer) : answer.status();
     if (!answer.ok()) continue;
     for (const std::string& name : answer->groups_with_settings()) current_[name];
   }

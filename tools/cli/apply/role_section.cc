@@ -23,7 +23,7 @@ absl::Status RoleSection::Read(const FileTable& file) {
     if (!name || users.empty()) return table.Error("a role needs the keys name and user");
     if (const std::string problem = RoleOrGroupName().check(*name); !problem.empty())
       return table.Error(problem, "name");
-    for (const std::string& user : users) wanted_.emplace(*name, user);
+    for (const std::string& user : users) members_->wanted.emplace(*name, user);
   }
   return absl::OkStatus();
 }
@@ -31,9 +31,8 @@ absl::Status RoleSection::Read(const FileTable& file) {
 absl::Status RoleSection::Load(AdminSession& session) {
   ASSIGN_OR_RETURN(const auto users,
                    session.Call(&client::AdminClient::DescribeUsers, v1::DescribeUsersRequest()));
-  v1::DescribeAclsRequest request;
-  request.mutable_filter()->set_resource_type(v1::RESOURCE_TYPE_CLUSTER);
-  ASSIGN_OR_RETURN(const auto acls, session.Call(&client::AdminClient::DescribeAcls, request));
+  ASSIGN_OR_RETURN(const auto acls,
+                   session.Call(&client::AdminClient::DescribeAcls, v1::DescribeAclsRequest()));
   SetCurrent(users, acls);
   return absl::OkStatus();
 }
@@ -41,16 +40,18 @@ absl::Status RoleSection::Load(AdminSession& session) {
 void RoleSection::SetCurrent(const v1::DescribeUsersResponse& users,
                              const v1::DescribeAclsResponse& acls) {
   for (const v1::User& user : users.users()) {
-    for (const std::string& role : user.roles()) current_.emplace(role, user.name());
+    for (const std::string& role : user.roles()) members_->current.emplace(role, user.name());
   }
   for (const v1::Acl& acl : acls.acls()) {
-    if (ConcernsAdministrator(acl)) administrator_acls_.push_back(acl);
+    if (acl.principal().starts_with(kRolePrefix))
+      acls_[acl.principal().substr(kRolePrefix.size())].push_back(acl);
   }
 }
 
 absl::StatusOr<std::string> RoleSection::Export() const {
   std::map<std::string, std::vector<std::string>> users_by_role;
-  for (const auto& [role, user] : current_) users_by_role[role].push_back(TomlString(user));
+  for (const auto& [role, user] : members_->current)
+    users_by_role[role].push_back(TomlString(user));
   std::string text;
   for (const auto& [role, users] : users_by_role) {
     absl::StrAppend(&text, "\n[[role]]\nname = ", TomlString(role), "\nuser = [",
@@ -59,15 +60,20 @@ absl::StatusOr<std::string> RoleSection::Export() const {
   return text;
 }
 
+bool RoleSection::OnlyDenies(const std::string& role) const {
+  const auto acls = acls_.find(role);
+  return acls != acls_.end() && std::ranges::all_of(acls->second, &v1::Acl::deny);
+}
+
 PlannedChange RoleSection::Describe(const v1::RoleChange& change,
                                     const ApplyOptions& options) const {
   PlannedChange planned{
       change.remove() ? PlannedChange::Action::kRemove : PlannedChange::Action::kAdd, key(),
       absl::StrCat(change.role(), " of user ", change.user())};
+  const auto acls = acls_.find(change.role());
   const bool removes_administrator =
-      std::ranges::any_of(administrator_acls_, [&](const v1::Acl& acl) {
-        return acl.principal() == std::string(kRolePrefix) + change.role() &&
-               acl.deny() != change.remove();
+      acls != acls_.end() && std::ranges::any_of(acls->second, [&](const v1::Acl& acl) {
+        return ConcernsAdministrator(acl) && acl.deny() != change.remove();
       });
   if (removes_administrator && !options.allow_admin_removal) {
     planned.error = MakeError(v1::POLICY_VIOLATION,
@@ -82,8 +88,9 @@ absl::Status RoleSection::AddToPlan(const ApplyOptions& options, AdminSession* s
   // One request has all changes of a user, who thus never has a mix of old and new roles.
   std::map<std::string, v1::AlterRolesRequest> requests;
   for (const bool remove : {true, false}) {
-    for (const auto& [role, user] : remove ? current_ : wanted_) {
-      if ((remove ? wanted_ : current_).contains({role, user})) continue;
+    for (const auto& [role, user] : remove ? members_->current : members_->wanted) {
+      if ((remove ? members_->wanted : members_->current).contains({role, user})) continue;
+      if (remove && options.keep_denials && OnlyDenies(role)) continue;
       v1::RoleChange& change = *requests[user].add_changes();
       change.set_user(user);
       change.set_role(role);

@@ -1,12 +1,14 @@
 #ifndef CONCLAVE_TOOLS_CLI_APPLY_ROLE_SECTION_H_
 #define CONCLAVE_TOOLS_CLI_APPLY_ROLE_SECTION_H_
 
-#include <set>
+#include <map>
+#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "conclave/v1/security.pb.h"
+#include "tools/cli/apply/role_members.h"
 #include "tools/cli/apply/section.h"
 
 namespace conclave::tools {
@@ -14,6 +16,9 @@ namespace conclave::tools {
 // The roles of all users. The users themselves must exist already.
 class RoleSection : public Section {
  public:
+  // Read() and Load() fill `members`.
+  explicit RoleSection(std::shared_ptr<RoleMembers> members) : members_(std::move(members)) {}
+
   std::string key() const override { return "role"; }
   absl::Status Read(const FileTable& file) override;
   absl::Status Load(AdminSession& session) override;
@@ -21,18 +26,17 @@ class RoleSection : public Section {
   absl::Status AddToPlan(const ApplyOptions& options, AdminSession* session,
                          Plan& plan) const override;
 
-  // Sets the cluster's current role members and administrator ACLs, which Load() has fetched.
+  // Sets the cluster's current role members and ACLs, which Load() has fetched.
   void SetCurrent(const v1::DescribeUsersResponse& users, const v1::DescribeAclsResponse& acls);
 
  private:
-  // Each pair has a role and one of its users.
-  using Members = std::set<std::pair<std::string, std::string>>;
-
+  // Returns true if the role has ACLs, and all of them deny something.
+  bool OnlyDenies(const std::string& role) const;
   PlannedChange Describe(const v1::RoleChange& change, const ApplyOptions& options) const;
 
-  Members wanted_;
-  Members current_;
-  std::vector<v1::Acl> administrator_acls_;
+  const std::shared_ptr<RoleMembers> members_;
+  // The current ACLs of each role.
+  std::map<std::string, std::vector<v1::Acl>> acls_;
 };
 
 }  // namespace conclave::tools

@@ -14,7 +14,7 @@ TEST(RoleSectionTest, PlansTheDifferenceAndProtectsAdministrators) {
   acl.set_principal("Role:ops");
   acl.set_resource_type(v1::RESOURCE_TYPE_CLUSTER);
   acl.set_operation(v1::ACL_OPERATION_ALTER);
-  RoleSection section;
+  RoleSection section(std::make_shared<RoleMembers>());
   section.SetCurrent(users, acls);
   ASSERT_TRUE(
       section.Read(FileTable::Parse("role = [{name = 'ops', user = 'bob'}]", "f").value()).ok());
@@ -24,6 +24,23 @@ TEST(RoleSectionTest, PlansTheDifferenceAndProtectsAdministrators) {
   Plan allowed;
   ASSERT_TRUE(section.AddToPlan({.allow_admin_removal = true}, nullptr, allowed).ok());
   EXPECT_EQ(allowed.ToText(), "- role ops of user ada\n+ role ops of user bob\n");
+}
+
+TEST(RoleSectionTest, CanKeepTheMembersOfARoleThatOnlyDenies) {
+  v1::DescribeUsersResponse users;
+  users.add_users()->set_name("thief");
+  v1::DescribeAclsResponse acls;
+  for (const auto& [role, deny] : {std::pair("blocked", true), {"staff", true}, {"staff", false}}) {
+    users.mutable_users(0)->add_roles(role);
+    v1::Acl& acl = *acls.add_acls();
+    acl.set_principal(std::string("Role:") + role);
+    acl.set_deny(deny);
+  }
+  RoleSection section(std::make_shared<RoleMembers>());
+  section.SetCurrent(users, acls);
+  Plan plan;
+  ASSERT_TRUE(section.AddToPlan({.keep_denials = true}, nullptr, plan).ok());
+  EXPECT_EQ(plan.ToText(), "- role staff of user thief\n");
 }
 
 }  // namespace

@@ -23,7 +23,7 @@ struct ApplyOptions {
 };
 
 // One resource type in the file of 'conclave export' and 'conclave apply', such as the topics.
-// Sections do not know each other. AllSections() in sections.h lists them.
+// AllSections() in sections.h lists them.
 class Section {
  public:
   virtual ~Section() = default;
@@ -39,13 +39,12 @@ class Section {
   // Returns the current state as TOML tables, each preceded by an empty line. Returns an empty text
   // if the state is an empty list. Call it after Load().
   virtual absl::StatusOr<std::string> Export() const = 0;
-  // Adds the requests that must run first, before the normal requests of all sections. Call it
-  // after Read() and Load(). The session must outlive the plan.
-  virtual void AddPrerequisites(const ApplyOptions&, AdminSession*, Plan&) const {}
   // Adds the requests that turn the current state into the wanted one. Call it after Read() and
   // Load(). Only the requests use `session`, which must outlive the plan.
   virtual absl::Status AddToPlan(const ApplyOptions& options, AdminSession* session,
                                  Plan& plan) const = 0;
+  // Adds the requests that must run after those of AddToPlan() of all sections.
+  virtual void AddLastRequests(const ApplyOptions&, AdminSession*, Plan&) const {}
 };
 
 }  // namespace conclave::tools

@@ -1,5 +1,6 @@
 #include "tools/cli/apply/sections.h"
 
+#include <memory>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -7,6 +8,7 @@
 #include "tools/cli/apply/acl_section.h"
 #include "tools/cli/apply/group_section.h"
 #include "tools/cli/apply/quota_section.h"
+#include "tools/cli/apply/role_members.h"
 #include "tools/cli/apply/role_section.h"
 #include "tools/cli/apply/settings_section.h"
 #include "tools/cli/apply/topic_section.h"
@@ -20,9 +22,10 @@ Sections AllSections() {
   sections.push_back(std::make_unique<TopicSection>());
   sections.push_back(std::make_unique<GroupSection>());
   sections.push_back(std::make_unique<QuotaSection>());
-  sections.push_back(std::make_unique<RoleSection>());
-  // ACLs are last, because they can take away the permissions that the other changes need.
-  sections.push_back(std::make_unique<AclSection>());
+  // ACLs and roles are last, because they can take away the permissions that other changes need.
+  const auto members = std::make_shared<RoleMembers>();
+  sections.push_back(std::make_unique<AclSection>(members));
+  sections.push_back(std::make_unique<RoleSection>(members));
   return sections;
 }
 
