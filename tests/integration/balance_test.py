@@ -137,7 +137,7 @@ class BalancerTest(BalanceTestCase):
         process = self.watch(3)
         cluster.kill(f"controller-{cluster.quorum()['leader_id']}")
         cluster.must("balance", "throttle", "none")
-        self.assert_ends(process, 0, "Broker 3 is empty and was removed")
+        self.assert_ends(process, 0, "Broker 3 has no replicas and was removed")
         self.assertEqual(list(self.brokers()), [1, 2])
         wait_until(lambda: "broker-3" not in cluster.must("cluster", "status", "--dir", cluster.dir),
                    "the broker has stopped")

@@ -69,6 +69,20 @@ TEST_F(DirectoriesTest, NewReplicasGoWhereThereIsMostRoom) {
   for (int i = 0; i < 3; ++i) EXPECT_EQ(DiskOf(topic, i), Disk(1));
 }
 
+TEST_F(DirectoriesTest, ADecommissionedDirectoryGetsNoReplicaEvenIfTheOtherOneIsFull) {
+  BalanceState state;
+  state.decommissions.push_back({BrokerId(1), Disk(1)});
+  BatchBuilder builder(now.wall);
+  builder.Add(RecordOf(state));
+  Append(builder.Take());
+  Commit();
+  auto heartbeat = HeartbeatOf(1);
+  Report(0, heartbeat).set_refuses_records(true);
+  Beat(heartbeat);
+  const TopicId topic = Create("new", {{1}, {1}});
+  for (int i = 0; i < 2; ++i) EXPECT_EQ(DiskOf(topic, i), Disk(0));
+}
+
 TEST_F(DirectoriesTest, TheLeadersOfABrokerAreSpreadOverItsDirectories) {
   const TopicId topic = Create("new", {{1, 2}, {2, 1}, {1, 2}, {2, 1}});
   EXPECT_NE(DiskOf(topic, 0), DiskOf(topic, 2));

@@ -17,10 +17,13 @@ void DirectoryChooser::CountReplicas(BrokerId broker) {
 DirectoryId DirectoryChooser::Choose(const Broker& broker, bool leads) {
   if (broker.directories.size() == 1) return broker.directories.front().id;
   CountReplicas(broker.id);
+  const auto is_decommissioned = [&](const BrokerDirectory& directory) {
+    return image_.balance().IsDecommissioned(broker.id, directory.id);
+  };
   const auto is_impaired = [&](const BrokerDirectory& directory) {
     const ReplicaReports::Disk disk = reports_.DiskOf(broker.id, directory.id);
     return directory.cannot_write || directory.is_demoted || disk.hangs || disk.full.IsFull() ||
-           image_.balance().IsDecommissioned(broker.id, directory.id);
+           is_decommissioned(directory);
   };
   uint64_t most_free = 0;
   for (const BrokerDirectory& directory : broker.directories) {
@@ -31,8 +34,8 @@ DirectoryId DirectoryChooser::Choose(const Broker& broker, bool leads) {
     const uint64_t free = reports_.FreeBytesOf(directory.id);
     // A follower leaves the directory with fewer leaders to the next leader.
     const int64_t leaders = leads ? leaders_[directory.id] : -leaders_[directory.id];
-    return std::tuple(directory.offline, is_impaired(directory), free < most_free / 5 * 4,
-                      replicas_[directory.id], leaders, ~free);
+    return std::tuple(directory.offline, is_decommissioned(directory), is_impaired(directory),
+                      free < most_free / 5 * 4, replicas_[directory.id], leaders, ~free);
   };
   const DirectoryId best = std::ranges::min_element(broker.directories, {}, rank)->id;
   ++replicas_[best];

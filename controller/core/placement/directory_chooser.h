@@ -20,9 +20,9 @@ class DirectoryChooser {
   DirectoryChooser(const MetadataImage& image, const ReplicaReports& reports)
       : image_(image), reports_(reports) {}
 
-  // Chooses an online directory of the broker for a new replica. A decommissioned or unwritable
-  // directory is the last resort. Set `leads` for a preferred leader, so that leaders are spread
-  // over the directories, too.
+  // Chooses an online directory of the broker for a new replica. It prefers even a full or slow
+  // directory to a decommissioned one, which the operator is about to remove. Set `leads` for a
+  // preferred leader, so that leaders are spread over the directories, too.
   DirectoryId Choose(const Broker& broker, bool leads = false);
 
  private:

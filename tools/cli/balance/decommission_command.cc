@@ -5,6 +5,7 @@
 #include <iostream>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "common/base/clock/system_clock.h"
@@ -93,15 +94,16 @@ int WaitForDecommission(const Globals& globals, AdminSession& session,
   if (*state == WatchState::kBrokerRemoved) {
     return PrintOutcome(globals, arguments, "removed",
                         absl::StrCat("Broker ", arguments.broker,
-                                     " is empty and was removed from the cluster. If it is "
+                                     " has no replicas and was removed from the cluster. If it is "
                                      "running, it stops by itself."));
   }
   if (*state == WatchState::kDirectoryEmpty) {
-    return PrintOutcome(globals, arguments, "empty",
-                        absl::StrCat("The ", arguments.Subject(),
-                                     " is empty and gets no new replicas. Remove it from data.dirs "
-                                     "and restart the broker. To use it again instead, run '",
-                                     arguments.CommandLine(), " --cancel'."));
+    return PrintOutcome(
+        globals, arguments, "empty",
+        absl::StrCat("The ", arguments.Subject(),
+                     " has no replicas and gets no new ones. Remove it from data.dirs "
+                     "and restart the broker. To use it again instead, run '",
+                     arguments.CommandLine(), " --cancel'."));
   }
   return Report(MakeError(
       v1::INVALID_REQUEST, "somebody has cancelled the decommission of ", arguments.Subject(),
@@ -136,17 +138,22 @@ int Cancel(const Globals& globals, AdminSession& session, const DecommissionArgu
 }
 
 int Begin(const Globals& globals, AdminSession& session, const DecommissionArguments& arguments) {
-  std::string warning;
+  // The warnings are prepared first, because the controller removes an empty broker at once.
+  std::vector<std::string> warnings;
   if (arguments.directory.empty()) {
-    // The racks are read first, because the controller removes an empty broker at once.
     const auto cluster =
         session.Call(&client::AdminClient::DescribeCluster, v1::DescribeClusterRequest());
     if (IsRetriable(cluster.status())) return Report(cluster.status());
-    if (cluster.ok()) warning = LastOfRackWarning(*cluster, arguments.broker);
+    if (cluster.ok()) warnings.push_back(LastOfRackWarning(*cluster, arguments.broker));
   }
+  const auto health = session.Call(&client::AdminClient::GetHealth, v1::GetHealthRequest());
+  if (IsRetriable(health.status())) return Report(health.status());
+  if (health.ok()) warnings.push_back(UnmovedRecordsWarning(*health, arguments.broker));
   const auto response = SendRequest(session, arguments);
   if (!response.ok()) return Report(response.status());
-  if (!warning.empty()) std::cerr << "conclave: warning: " << warning << std::endl;
+  for (const std::string& warning : warnings) {
+    if (!warning.empty()) std::cerr << "conclave: warning: " << warning << std::endl;
+  }
   if (arguments.no_wait)
     return PrintOutcome(globals, arguments, "running", HowToContinue(arguments));
   return WaitForDecommission(globals, session, arguments, response->has_changed());

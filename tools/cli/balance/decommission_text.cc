@@ -29,6 +29,20 @@ std::string LastOfRackWarning(const v1::DescribeClusterResponse& cluster, int32_
                       "another broker in it");
 }
 
+std::string UnmovedRecordsWarning(const v1::GetHealthResponse& health, int32_t broker) {
+  std::vector<std::string> found;
+  for (const v1::HealthFinding& finding : health.findings()) {
+    if (!finding.has_broker_id() || finding.broker_id() != broker) continue;
+    if (finding.problem() == v1::HEALTH_PROBLEM_RECORDS_SET_ASIDE ||
+        finding.problem() == v1::HEALTH_PROBLEM_STRAY_LOGS)
+      found.push_back(finding.what());
+  }
+  if (found.empty()) return "";
+  return absl::StrCat(absl::StrJoin(found, "; "),
+                      ". A decommission does not move these files, and they may be the only copy. "
+                      "Save set-aside/ and stray/ before you remove or format a data directory");
+}
+
 std::string WhyNotCancelled(const v1::GetBalanceResponse& status, int32_t broker,
                             const std::string& directory) {
   std::vector<std::string> commands;

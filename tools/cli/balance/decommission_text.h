@@ -6,6 +6,7 @@
 
 #include "conclave/v1/admin.pb.h"
 #include "conclave/v1/balance.pb.h"
+#include "conclave/v1/health.pb.h"
 
 // In these functions, `directory` is the data directory to decommission. It is empty if the whole
 // broker is decommissioned.
@@ -18,6 +19,10 @@ std::string DecommissionCommand(int32_t broker, const std::string& directory);
 // Returns a warning if the decommission would leave the broker's rack without brokers; otherwise an
 // empty text.
 std::string LastOfRackWarning(const v1::DescribeClusterResponse& cluster, int32_t broker);
+
+// Returns a warning if the broker has stray logs or has set records aside; otherwise an empty text.
+// A decommission does not move these files, and health forgets them together with the broker.
+std::string UnmovedRecordsWarning(const v1::GetHealthResponse& health, int32_t broker);
 
 // Explains why cancelling a decommission had no effect: the operator named the whole broker instead
 // of a directory, or the reverse. Returns "" in all other cases.

@@ -17,6 +17,19 @@ TEST(DecommissionTextTest, WarnsOnlyAboutTheLastBrokerOfARack) {
   EXPECT_TRUE(LastOfRackWarning(cluster, 1).starts_with("broker 1 is the last broker of rack a."));
 }
 
+TEST(DecommissionTextTest, WarnsOfRecordsThatNoReplicaHas) {
+  v1::GetHealthResponse health;
+  v1::HealthFinding& finding = *health.add_findings();
+  finding.set_broker_id(3);
+  finding.set_what("broker 3 has a problem");
+  EXPECT_EQ(UnmovedRecordsWarning(health, 3), "");
+  for (const auto problem : {v1::HEALTH_PROBLEM_RECORDS_SET_ASIDE, v1::HEALTH_PROBLEM_STRAY_LOGS}) {
+    finding.set_problem(problem);
+    EXPECT_TRUE(UnmovedRecordsWarning(health, 3).starts_with("broker 3 has a problem. "));
+    EXPECT_EQ(UnmovedRecordsWarning(health, 2), "");
+  }
+}
+
 TEST(DecommissionTextTest, NamesTheCommandThatCancels) {
   v1::GetBalanceResponse status;
   v1::DecommissionProgress& goal = *status.add_decommissions();
