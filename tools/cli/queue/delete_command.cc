@@ -11,6 +11,7 @@
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/config/group_config.h"
+#include "common/data/config/topic_config.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/base/option_checks.h"
@@ -60,6 +61,23 @@ absl::StatusOr<TopicChoice> ChooseTopics(AdminSession& session, const QueueState
   return topics;
 }
 
+// Nobody can undelete the progress of a queue, so the command checks its topics first.
+absl::Status CheckNotProtected(AdminSession& session, const std::string& topic) {
+  v1::DescribeTopicsRequest request;
+  request.add_names(topic);
+  ASSIGN_OR_RETURN(const auto response,
+                   session.Call(&client::AdminClient::DescribeTopics, request));
+  RETURN_IF_ERROR(StatusFromError(response.topics(0).configs_error()));
+  for (const v1::ConfigEntry& entry : response.topics(0).configs()) {
+    if (entry.key() != kDeletionProtection || entry.value() != "true") continue;
+    return MakeError(v1::POLICY_VIOLATION, "topic ", topic,
+                     " is protected against deletion, so nothing was deleted. First run 'conclave "
+                     "topic alter ",
+                     topic, " --set ", kDeletionProtection, "=false'");
+  }
+  return absl::OkStatus();
+}
+
 absl::StatusOr<TopicChoice> DeleteQueueGroup(AdminSession& session, const std::string& name,
                                              bool allow_deletion) {
   ASSIGN_OR_RETURN(const QueueState queue, QueueState::Load(session, name));
@@ -70,6 +88,9 @@ absl::StatusOr<TopicChoice> DeleteQueueGroup(AdminSession& session, const std::s
                      "which also deletes the topics of the queue");
   }
   ASSIGN_OR_RETURN(TopicChoice topics, ChooseTopics(session, queue, allow_deletion));
+  for (const auto& [topic, deletes] : topics) {
+    if (deletes) RETURN_IF_ERROR(CheckNotProtected(session, topic));
+  }
   v1::AlterConfigsRequest unset;
   unset.set_name(name);
   unset.set_allow_deletion(true);
@@ -99,7 +120,11 @@ int DeleteQueue(const Globals& globals, AdminSession& session, const std::string
                 bool allow_deletion) {
   const auto topics = DeleteQueueGroup(session, name, allow_deletion);
   if (!topics.ok()) return Report(topics.status());
-  if (!globals.json()) std::cout << "deleted queue " << Printable(name) << std::endl;
+  if (!globals.json()) {
+    std::cout << "deleted queue " << Printable(name)
+              << "; a new queue on its topic, also after an undelete, runs all jobs again"
+              << std::endl;
+  }
   int exit_code = kDone;
   Json results = Json::Array();
   for (const auto& [topic, deletes] : *topics) {
@@ -129,7 +154,8 @@ void AddQueueDeleteCommand(Command& queue, const Globals& globals, Run& run) {
       ->Suggest(Suggestion::kGroups);
   command->AddFlag("--allow-deletion", *allows,
                    "Also delete the topics NAME and NAME-dead with all jobs and dead letters, "
-                   "unless another group that you may describe uses them");
+                   "unless another group that you may describe uses them. An undelete of the "
+                   "topics does not bring back which jobs were done");
   command->OnParsed([&globals, &run, name, allows] {
     run = [&globals, name, allows] {
       return WithSession(globals, [&](AdminSession& session) {
