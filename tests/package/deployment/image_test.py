@@ -167,6 +167,16 @@ def it_translates_the_variables_of_kafka():
     assert "hidden" not in log_of("conclave")
 
 
+def a_setting_that_the_user_has_changed_outlasts_the_variables():
+    config = "conclave --bootstrap 127.0.0.1:7400 config"
+    new_volume()
+    start("-e KAFKA_LOG_RETENTION_HOURS=1 -e KAFKA_NUM_PARTITIONS=17")
+    run(f"{config} set log.retention.ms=30d")
+    start("-e KAFKA_LOG_RETENTION_HOURS=1")
+    expect_in("30d", run(f"{config} describe log.retention.ms"))
+    assert '"17"' not in run(f"{config} describe num.partitions --output json")
+
+
 def it_refuses_variables_that_it_cannot_obey():
     new_volume()
     expect_failure("uses SASL_SSL", "-e KAFKA_LISTENERS=A://:9092 -e KAFKA_LISTENER_SECURITY_PROTOCOL_MAP='A: SASL_SSL'")
@@ -195,6 +205,7 @@ if __name__ == "__main__":
         it_completes_an_interrupted_first_start,
         it_runs_as_any_user_with_settings_from_variables,
         it_translates_the_variables_of_kafka,
+        a_setting_that_the_user_has_changed_outlasts_the_variables,
         it_refuses_variables_that_it_cannot_obey,
         the_example_for_testcontainers_runs,
     ], DIAGNOSIS)

@@ -124,15 +124,38 @@ export_kafka_settings() {
 }
 
 # Stores the settings of the cluster, such as the defaults for topics, and reports the remaining
-# ones. The controller must be ready.
+# ones. The controller must be ready. As in Kafka, a value that the user sets at run time has priority,
+# and a removed variable has no effect. So the file $1 remembers what the variables have set.
 store_kafka_settings() {
-  [ ${#kafka[@]} -gt 0 ] || return 0
-  local config=(conclave --bootstrap 127.0.0.1:7300 config) key known stored=() ignored=()
-  known=$("${config[@]}" list --output json | jq --raw-output '[.settings[] | select(.needs_restart | not).key] | join(" ")') || return
+  local config=(conclave --bootstrap 127.0.0.1:7300 config) key settings stored=() ignored=() removed=()
+  local -A own=()
+  # shellcheck disable=SC1090
+  [ ! -f "$1" ] || . "$1"
+  [ ${#kafka[@]} -gt 0 ] || [ ${#own[@]} -gt 0 ] || return 0
+  settings=$("${config[@]}" list --output json) || return
+  for key in "${!own[@]}"; do
+    [ -n "${kafka[$key]+given}" ] || [ "$(stored_value "$key" "$settings")" != "${own[$key]}" ] || removed+=("$key")
+  done
   for key in "${!kafka[@]}"; do
-    if [[ " $known " == *" $key "* ]]; then stored+=("$key=${kafka[$key]}"); else ignored+=("$key"); fi
+    case $(stored_value "$key" "$settings") in
+      "") ignored+=("$key") ;;
+      "[]" | "${own[$key]-}") stored+=("$key=${kafka[$key]}") ;;
+      *) message "$key keeps its stored value. The variable applies after 'conclave config unset $key' and a restart." ;;
+    esac
   done
   [ ${#ignored[@]} = 0 ] || message "Conclave ignores these settings of the KAFKA_* variables: ${ignored[*]}"
   # As in Kafka, a shorter retention also applies to the topics that exist.
-  [ ${#stored[@]} = 0 ] || "${config[@]}" set --allow-deletion "${stored[@]}" >&2
+  [ ${#removed[@]} = 0 ] || "${config[@]}" unset --allow-deletion "${removed[@]}" >&2 || return
+  [ ${#stored[@]} = 0 ] || "${config[@]}" set --allow-deletion "${stored[@]}" >&2 || return
+  settings=$("${config[@]}" list --output json) || return
+  own=()
+  for key in "${stored[@]%%=*}"; do own[$key]=$(stored_value "$key" "$settings"); done
+  declare -p own >"$1.new" && mv "$1.new" "$1"
+}
+
+# Prints the value that the cluster stores for the key $1, as a JSON array with one or no element. Prints
+# nothing if the key cannot be set at run time. $2 is the list of all settings.
+stored_value() {
+  jq --compact-output --arg key "$1" '.settings[] | select(.key == $key and (.needs_restart | not))
+    | [.values[] | select(.origin == "cluster").value]' <<<"$2"
 }
