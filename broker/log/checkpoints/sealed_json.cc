@@ -1,5 +1,6 @@
 #include "broker/log/checkpoints/sealed_json.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -20,6 +21,12 @@ std::string Canonical(const nlohmann::json& object) {
 
 std::string Checksum(const nlohmann::json& object) {
   return absl::StrFormat("%08x", Crc32c(Canonical(object)));
+}
+
+// Our files have only integers. The conversion of a huge number to an integer would be undefined.
+bool HasOnlyIntegers(const nlohmann::json& json) {
+  return json.is_structured() ? std::all_of(json.begin(), json.end(), HasOnlyIntegers)
+                              : !json.is_number_float();
 }
 
 absl::Status Damaged(const std::string& path, const std::string& how) {
@@ -58,6 +65,7 @@ absl::StatusOr<nlohmann::json> ReadSealedJson(FileSystem& fs, const std::string&
                      stated_version == object.end() ? "none" : stated_version->dump(),
                      ", but this program supports only version ", version);
   }
+  if (!HasOnlyIntegers(object)) return BadSealedJson(path, "a number is not a 64-bit integer");
   return object;
 }
 
