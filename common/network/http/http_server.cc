@@ -3,7 +3,6 @@
 #include <pthread.h>
 
 #include <algorithm>
-#include <atomic>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/post.hpp>
@@ -17,8 +16,10 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "common/base/budget/connection_slots.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/data/config/ip_address.h"
 #include "common/network/http/http_socket.h"
 #include "common/network/sockets/connection_counters.h"
 #include "common/network/sockets/listening_sockets.h"
@@ -35,7 +36,7 @@ using ErrorCode = boost::system::error_code;
 // This leaves room for a token of 16 KiB.
 constexpr size_t kMaxRequestBytes = 18 * 1024;
 constexpr size_t kMaxPendingHttpLogins = 256;
-constexpr int kMaxConnections = 1000;
+constexpr size_t kMaxConnections = 1000;
 // A client must send its request, and take the response, within this time. A monitoring system that
 // asks less often connects again.
 constexpr std::chrono::seconds kTimeout{10};
@@ -87,20 +88,20 @@ struct HttpListener {
   HttpServer::Purpose purpose;
   // It is nullptr unless the server accepts only TLS.
   std::shared_ptr<PendingLogins> pending;
-  std::atomic<int> connections = 0;
+  ConnectionSlots slots{kMaxConnections};
 };
 
 // One connection. Pending operations and the request's Respond function keep it alive.
 class Connection : public std::enable_shared_from_this<Connection> {
  public:
-  Connection(Tcp::socket socket, HttpListener& listener)
+  // The caller has taken a slot for `host`.
+  Connection(Tcp::socket socket, std::string host, HttpListener& listener)
       : socket_(std::move(socket)),
         listener_(listener),
         io_(socket_.native_handle(), listener.options),
-        peer_(PeerOf(socket_.native_handle())) {
-    ++listener_.connections;
-  }
-  ~Connection() { --listener_.connections; }
+        peer_(PeerOf(socket_.native_handle())),
+        host_(std::move(host)) {}
+  ~Connection() { listener_.slots.Release(host_); }
 
   void BeginRequest() {
     parser_.emplace();
@@ -225,6 +226,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   HttpListener& listener_;
   HttpSocket io_;
   const std::string peer_;
+  const std::string host_;
   asio::steady_timer timeout_{socket_.get_executor()};
   std::string received_;
   std::optional<http::request_parser<http::string_body>> parser_;
@@ -291,9 +293,13 @@ class HttpServer::Impl {
   void Take(Tcp::socket socket) {
     ErrorCode error;
     socket.non_blocking(true, error);
-    if (error || listener_.connections >= kMaxConnections) return;
-    if (listener_.pending != nullptr && !listener_.pending->Admit(socket.native_handle())) return;
-    std::make_shared<Connection>(std::move(socket), listener_)->BeginRequest();
+    if (error) return;
+    const int descriptor = socket.native_handle();
+    const std::string host = HostOfPeer(PeerOf(descriptor));
+    if (!listener_.slots.Take(host)) return;
+    const auto connection = std::make_shared<Connection>(std::move(socket), host, listener_);
+    if (listener_.pending == nullptr || listener_.pending->Admit(descriptor))
+      connection->BeginRequest();
   }
 
   // Declared before the context, whose destruction ends the connections.

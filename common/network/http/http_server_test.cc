@@ -3,11 +3,13 @@
 #include <arpa/inet.h>
 #include <gtest/gtest.h>
 #include <netinet/in.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include <string>
 #include <thread>
+#include <vector>
 
 #include "common/base/error/error.h"
 #include "common/base/process/file_descriptor.h"
@@ -31,10 +33,12 @@ class HttpServerTest : public testing::Test {
     server_ = *std::move(server);
   }
 
-  FileDescriptor Connect() const {
+  FileDescriptor Connect(const char* from = "127.0.0.1") const {
     FileDescriptor fd(socket(AF_INET, SOCK_STREAM, 0));
     sockaddr_in address = {};
     address.sin_family = AF_INET;
+    inet_pton(AF_INET, from, &address.sin_addr);
+    EXPECT_EQ(bind(fd.get(), reinterpret_cast<sockaddr*>(&address), sizeof(address)), 0);
     const std::string& endpoint = server_->endpoint();
     address.sin_port =
         htons(static_cast<uint16_t>(std::stoi(endpoint.substr(endpoint.rfind(':') + 1))));
@@ -67,6 +71,16 @@ TEST_F(HttpServerTest, AnswersARequest) {
   EXPECT_NE(response.find("\r\n\r\npage /a b"), std::string::npos) << response;
   EXPECT_EQ(last_.query.at("topic"), "x/y");
   EXPECT_EQ(last_.query.at("empty"), "");
+}
+
+TEST_F(HttpServerTest, OneAddressCannotTakeAllConnections) {
+  rlimit limit = {};
+  ASSERT_EQ(getrlimit(RLIMIT_NOFILE, &limit), 0);
+  limit.rlim_cur = limit.rlim_max;
+  ASSERT_EQ(setrlimit(RLIMIT_NOFILE, &limit), 0);
+  std::vector<FileDescriptor> held;
+  for (int i = 0; i < 1000; ++i) held.push_back(Connect("127.0.0.2"));
+  EXPECT_EQ(Send("GET /livez HTTP/1.0\r\n\r\n").substr(0, 15), "HTTP/1.0 200 OK");
 }
 
 class HttpPostTest : public HttpServerTest {
