@@ -18,6 +18,8 @@
 namespace conclave::tools {
 namespace {
 
+constexpr int kMaxJsonDepth = 100;
+
 using Document = nlohmann::ordered_json;
 
 absl::Status BadRecord(const std::string& what) { return MakeError(v1::INVALID_RECORD, what); }
@@ -122,10 +124,14 @@ absl::Status NotJson(const Document::exception& error) {
       absl::StrCat("the line is not valid JSON", place, ": ", ToValidUtf8(text), cut ? "…" : ""));
 }
 
-// Finds a member that an object has twice. The JSON library would keep only one of the two.
+// Finds a member that an object has twice. The JSON library would keep only one of the two. It
+// also limits the depth.
 class RepeatedMember {
  public:
-  bool operator()(int /*depth*/, Document::parse_event_t event, Document& parsed) {
+  bool operator()(int depth, Document::parse_event_t event, Document& parsed) {
+    // The library copies nested values recursively, so they could overflow the stack.
+    is_too_deep_ = is_too_deep_ || depth > kMaxJsonDepth;
+    if (is_too_deep_) return false;
     if (event == Document::parse_event_t::object_start) {
       names_.emplace_back();
     } else if (event == Document::parse_event_t::object_end) {
@@ -137,11 +143,13 @@ class RepeatedMember {
     return true;
   }
   const std::string& name() const { return name_; }
+  bool is_too_deep() const { return is_too_deep_; }
 
  private:
   // For each JSON object that the parser has not completed: the names of its members so far.
   std::vector<std::set<std::string>> names_;
   std::string name_;
+  bool is_too_deep_ = false;
 };
 
 }  // namespace
@@ -192,6 +200,8 @@ absl::StatusOr<client::ProducerRecord> RecordFromJson(const std::string& line) {
   } catch (const Document::exception& error) {
     return NotJson(error);
   }
+  if (repeated.is_too_deep())
+    return BadRecord(absl::StrCat("the JSON has more than ", kMaxJsonDepth, " nested levels"));
   if (!repeated.name().empty()) {
     return BadRecord(absl::StrCat("the member \"", ToValidUtf8(repeated.name()),
                                   "\" is in the same object twice"));

@@ -81,7 +81,7 @@ TEST(RecordFromJsonTest, NamesTheInvalidMember) {
 
 TEST(RecordFromJsonTest, ReportsTheErrorAndItsPosition) {
   const struct {
-    const char* line;
+    std::string line;
     const char* part;
   } cases[] = {
       {R"({"value":"half an emoji \ud83d"})", "at byte 31: "},
@@ -91,6 +91,8 @@ TEST(RecordFromJsonTest, ReportsTheErrorAndItsPosition) {
       {R"([1])", "not an object"},
       {R"({"value":"a","value":"b"})", "\"value\" is in the same object twice"},
       {R"({"headers":[{"key":"a","key":"b"}]})", "\"key\" is in the same object twice"},
+      {"{\"value\":" + std::string(200'000, '[') + std::string(200'000, ']') + ",\"key\":\"k\"}",
+       "nested levels"},
       {R"({"timestamp":1e999})", "number overflow"},
       {R"({"value":{"a":1},"value_schema_id":"1"})", "without --schema-registry"},
       {R"({"key":"k","key_schema_id":"1"})", "was decoded"},

@@ -13,6 +13,8 @@ namespace {
 
 v1::ListOffsetsRequest QueryFor(const nlohmann::json& target, const nlohmann::json& rows) {
   v1::ListOffsetsRequest query;
+  // An offset inside an open transaction would make the group skip a part of it.
+  query.set_read_committed(true);
   for (const nlohmann::json& row : rows) {
     v1::ListOffsetsPartition& partition = *query.add_partitions();
     partition.set_topic(row.at("topic").get<std::string>());
