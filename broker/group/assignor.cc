@@ -97,8 +97,14 @@ class UniformAssignment {
     for (const auto& [id, subscriber] : problem_.members) {
       const size_t member = shares_.size();
       shares_.emplace_back();
+      // Most members have the same topics, so the next entry is usually the right one.
+      auto entry = subscribers_.begin();
       for (const TopicId topic : subscriber.topics) {
-        if (problem_.topics.contains(topic)) subscribers_[topic].push_back(member);
+        if (entry == subscribers_.end() || entry->first != topic) {
+          if (!problem_.topics.contains(topic)) continue;
+          entry = subscribers_.try_emplace(topic).first;
+        }
+        (entry++)->second.push_back(member);
       }
       for (const PartitionId& partition : subscriber.before) {
         const auto topic = problem_.topics.find(partition.topic);

@@ -24,8 +24,8 @@ std::optional<std::set<TopicId>> MemberLookup::TopicsInUse(const std::string& na
     if (!known) return std::nullopt;
     subscribed = *std::move(known);
   } else if (const Group* group = runtime_.speculative().Find(name)) {
+    subscribed = SubscribedTopics(*group, Subscribers::kAll, runtime_.topics());
     for (const auto& [id, member] : group->members) {
-      subscribed.merge(SubscribedTopics(*member.description, runtime_.topics()));
       for (const auto& [partition, held] : member.held) used.insert(partition.topic);
     }
   }

@@ -15,6 +15,8 @@ struct NewPartitions {
   // The new partitions for which the coordinator would commit offset 0; see
   // StartNewPartitionsAtZero().
   size_t without_offset = 0;
+  // The pairs of a member and a new topic that matches its pattern.
+  size_t matches = 0;
 };
 
 NewPartitions CountNewPartitions(const Group& group, const TopicView& topics);

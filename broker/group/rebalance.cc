@@ -21,15 +21,23 @@ Assignment DrawTargets(const Group& group, const TopicView& topics) {
     return instance.empty() ? "dynamic " + id : "static " + instance;
   };
   AssignmentProblem problem;
-  for (const auto& [id, member] : group.members) {
-    Subscriber& subscriber = problem.members[key_of(id, member)];
-    subscriber.before = member.target;
-    for (const std::string& name : SubscribedTopics(*member.description, topics)) {
+  const auto add = [&](const std::set<std::string>& names, std::set<TopicId>& ids) {
+    for (const std::string& name : names) {
       const TopicInfo* topic = topics.Find(name);
       if (topic == nullptr) continue;
-      subscriber.topics.insert(topic->id);
+      ids.insert(topic->id);
       problem.topics[topic->id] = topic->partitions;
     }
+  };
+  std::map<std::string, std::set<TopicId>> by_pattern;
+  for (const auto& [id, member] : group.members) {
+    const std::string& pattern = member.description->topic_pattern;
+    const auto [matches, is_new] = by_pattern.try_emplace(pattern);
+    if (is_new) add(topics.Matching(pattern), matches->second);
+    Subscriber& subscriber = problem.members[key_of(id, member)];
+    subscriber.before = member.target;
+    subscriber.topics = matches->second;
+    add(member.description->topics, subscriber.topics);
   }
   Assignment by_key = Assign(ChosenAssignor(group), problem);
   Assignment targets;
@@ -65,9 +73,20 @@ Assignor ChosenAssignor(const Group& group) {
   return most == votes.end() ? Assignor::kUniform : most->first;
 }
 
-std::set<std::string> SubscribedTopics(const MemberDescription& member, const TopicView& topics) {
-  std::set<std::string> names = topics.Matching(member.topic_pattern);
-  names.insert(member.topics.begin(), member.topics.end());
+std::set<std::string> SubscribedTopics(const Group& group, Subscribers which,
+                                       const TopicView& topics) {
+  std::set<std::string> names;
+  std::set<std::string> patterns;
+  for (const auto& [id, member] : group.members) {
+    const MemberDescription& sent = *member.description;
+    if (which == Subscribers::kWithStream && sent.polls) continue;
+    names.insert(sent.topics.begin(), sent.topics.end());
+    patterns.insert(sent.topic_pattern);
+  }
+  for (const std::string& pattern : patterns) {
+    const std::set<std::string>& matches = topics.Matching(pattern);
+    names.insert(matches.begin(), matches.end());
+  }
   return names;
 }
 
@@ -106,13 +125,10 @@ void StartNewPartitionsAtZero(GroupRecordWriter& writer, const std::string& grou
   // Together, the targets contain every partition that existed when they were computed and whose
   // topic a member had subscribed to. A partition that is missing there is newer.
   PartitionSet drawn;
-  std::set<std::string> subscribed;
-  for (const auto& [id, member] : now->members) {
+  for (const auto& [id, member] : now->members)
     drawn.insert(member.target.begin(), member.target.end());
-    if (!member.description->polls) subscribed.merge(SubscribedTopics(*member.description, topics));
-  }
   std::vector<GroupRecord> records;
-  for (const std::string& name : subscribed) {
+  for (const std::string& name : SubscribedTopics(*now, Subscribers::kWithStream, topics)) {
     const TopicInfo* topic = topics.Find(name);
     for (int32_t i = 0; topic != nullptr && i < topic->partitions; ++i) {
       const PartitionId partition{topic->id, PartitionIndex(i)};

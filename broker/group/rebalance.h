@@ -12,8 +12,12 @@
 // next steps of each member towards its target. All changes are added to a GroupRecordWriter.
 namespace conclave::group {
 
-// Returns the topics that the member has named, and the existing topics that match its pattern.
-std::set<std::string> SubscribedTopics(const MemberDescription& member, const TopicView& topics);
+enum class Subscribers { kAll, kWithStream };
+
+// Returns the topics that these members have named, and the existing topics that match their
+// patterns. It reads the topics of each pattern once, however many members have that pattern.
+std::set<std::string> SubscribedTopics(const Group& group, Subscribers which,
+                                       const TopicView& topics);
 
 // Returns the assignor that most members request. If several are equally popular, the first one in
 // the enumeration wins. The assignors of members with the classic protocol do not count.

@@ -1,6 +1,7 @@
 #include "broker/server/group/group_size_estimator.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <vector>
 
@@ -26,6 +27,9 @@ constexpr size_t kFreeMetadataBytes = 64;
 // That limits the time for matching each new topic.
 constexpr size_t kPatternBytes = 128 << 10;
 constexpr size_t kInstructionBytes = 2 << 10;
+// Each rebalance spends time on each pair of a member and one of its topics. A topic that matches
+// the member's pattern therefore counts about as much as one that the member has named.
+constexpr size_t kMatchBytes = 256;
 
 size_t Excess(size_t after, size_t before) { return after - std::min(after, before); }
 
@@ -116,13 +120,14 @@ size_t GroupSizeEstimator::StoredBytes() const {
 
 size_t GroupSizeEstimator::MemberBytes() const {
   size_t bytes = 0;
-  std::set<std::string> patterns;
+  // The number of members with each pattern.
+  std::map<std::string, size_t> patterns;
   for (const auto& [id, member] : stored_.members) {
     const group::MemberDescription& sent = *member.description;
     bytes += kMemberBytes + BytesOfTexts(sent.topics) + sent.topic_pattern.size() +
              (member.held.size() + member.target.size()) * kEntryBytes;
     if (sent.classic) bytes += BytesOfProtocols(sent.classic->protocols);
-    if (!sent.topic_pattern.empty()) patterns.insert(sent.topic_pattern);
+    if (!sent.topic_pattern.empty()) ++patterns[sent.topic_pattern];
   }
   if (stored_.share) {
     for (const auto& [id, member] : stored_.share->members)
@@ -130,9 +135,11 @@ size_t GroupSizeEstimator::MemberBytes() const {
                member.assignment.size() * kEntryBytes;
   }
   bytes *= kStateCopies;
-  for (const std::string& pattern : patterns)
-    bytes += kPatternBytes + topics_.Compiled(pattern).cost() * kInstructionBytes +
-             BytesOfTexts(topics_.Matching(pattern));
+  for (const auto& [pattern, members] : patterns) {
+    bytes += kPatternBytes + topics_.Compiled(pattern).cost() * kInstructionBytes;
+    const std::set<std::string>& matches = topics_.Matching(pattern);
+    bytes += BytesOfTexts(matches) + members * matches.size() * kMatchBytes;
+  }
   return bytes;
 }
 
@@ -147,7 +154,7 @@ size_t GroupSizeEstimator::ClassicBytes() const {
 
 StateSize GroupSizeEstimator::GrowthByTopics(group::NewPartitions count) {
   return {kStateCopies * count.without_offset * kOffsetBytes,
-          kStateCopies * count.unassigned * 2 * kEntryBytes};
+          kStateCopies * count.unassigned * 2 * kEntryBytes + count.matches * kMatchBytes};
 }
 
 StateSize GroupSizeEstimator::WithGroup(StateSize growth) const {

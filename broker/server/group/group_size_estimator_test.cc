@@ -4,6 +4,7 @@
 
 #include <string>
 
+#include "broker/group/new_partitions.h"
 #include "conclave/internal/link_updates.pb.h"
 #include "conclave/internal/share_peer.pb.h"
 
@@ -45,6 +46,19 @@ TEST_F(GroupSizeEstimatorTest, AMemberThatRepeatsItsSubscriptionOrLeavesDoesNotG
   EXPECT_EQ(size().GrowthBy(heartbeat).stored, 0u);
   heartbeat.set_member_epoch(-1);
   EXPECT_EQ(size().GrowthBy(heartbeat), StateSize());
+}
+
+TEST_F(GroupSizeEstimatorTest, TheTopicsOfAPatternCountForEachMember) {
+  for (int i = 0; i < 100; ++i)
+    group_.members[std::to_string(i)].description.emplace().topic_pattern = "new.*";
+  const size_t before = size().Measure().active;
+  topics_.Set("new", group::TopicInfo{TopicId::FromRandom(2, 2), 1});
+  const group::NewPartitions count = group::CountNewPartitions(group_, topics_);
+  EXPECT_EQ(count.matches, 100u);
+  EXPECT_GE(GroupSizeEstimator::GrowthByTopics(count).active, 25'600u);
+  EXPECT_GE(size().Measure().active - before, 25'600u);
+  group_.members["0"].target = {{topics_.Find("new")->id, PartitionIndex(0)}};
+  EXPECT_EQ(group::CountNewPartitions(group_, topics_).matches, 0u);
 }
 
 TEST_F(GroupSizeEstimatorTest, CopiesAndClaimsGrowOnlyInNewPartitions) {
