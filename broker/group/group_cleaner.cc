@@ -212,7 +212,9 @@ void GroupCleaner::ExpireUnreadOffsets(const std::string& name, Now now) {
   std::vector<GroupRecord> records;
   size_t expired = 0;
   for (const auto& [partition, offset] : group.offsets) {
-    const bool is_unread = used && !used->contains(partition.topic);
+    // No member can read a deleted topic, but one may wait for its undelete.
+    const bool is_unread =
+        used && !used->contains(partition.topic) && !runtime_.topics().IsDeleted(partition.topic);
     if (is_unread != offset.unread_since.has_value()) {
       StoredOffset marked = offset;
       marked.unread_since = is_unread ? std::optional(now.wall) : std::nullopt;

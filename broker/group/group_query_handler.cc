@@ -2,6 +2,9 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
+#include <set>
+#include <string>
 #include <utility>
 #include <variant>
 
@@ -19,6 +22,25 @@
 
 namespace conclave::group {
 namespace {
+
+using PartitionNames = std::set<std::pair<std::string, int32_t>>;
+
+// Returns the partitions of deleted topics for which `group` keeps an offset. It may be null.
+PartitionNames HiddenOffsets(const Group* group, const TopicView& topics) {
+  PartitionNames names;
+  if (group == nullptr) return names;
+  for (const auto& [partition, offset] : group->offsets) {
+    if (topics.IsDeleted(partition.topic)) names.emplace(offset.topic, partition.index.value());
+  }
+  return names;
+}
+
+// With the answer "no offset", a consumer would apply its reset policy after an undelete.
+absl::Status OffsetMayReturn(const std::string& topic) {
+  return MakeError(v1::UNSTABLE_OFFSET_COMMIT, "topic ", topic,
+                   " is deleted, but an undelete would bring this offset back. Try again when the "
+                   "topic has been undeleted, purged or created again");
+}
 
 const char* StateOf(const Group& group) {
   if (group.members.empty()) return "empty";
@@ -97,6 +119,7 @@ v1::FetchOffsetsResponse GroupQueryHandler::OffsetsOf(const v1::FetchOffsetsRequ
     return response;
   }
   PartitionSet answered;
+  std::optional<PartitionNames> hidden;
   for (const v1::GroupTopicPartitions& topic : fetch.topics()) {
     for (const int32_t number : topic.partitions()) {
       const auto partition =
@@ -106,7 +129,10 @@ v1::FetchOffsetsResponse GroupQueryHandler::OffsetsOf(const v1::FetchOffsetsRequ
         out.set_topic(topic.topic());
         out.set_topic_id(topic.topic_id());
         out.set_partition(number);
-        *out.mutable_error() = ErrorFromStatus(partition.status());
+        if (!hidden) hidden = HiddenOffsets(group, runtime_.topics());
+        *out.mutable_error() = ErrorFromStatus(hidden->contains({topic.topic(), number})
+                                                   ? OffsetMayReturn(topic.topic())
+                                                   : partition.status());
         continue;
       }
       const StoredOffset* offset = nullptr;

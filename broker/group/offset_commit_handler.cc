@@ -102,11 +102,16 @@ void OffsetCommitHandler::StoreOffsets(RequestId request, const v1::CommitOffset
     }
     result.set_topic(topic);
     result.set_topic_id(partition.topic.ToBytes());
-    StoredOffset stored{Offset(offset.offset()), LeaderEpochOf(offset), offset.metadata(), topic,
+    StoredOffset stored{Offset(PositionOf(offset)), LeaderEpochOf(offset), offset.metadata(), topic,
                         now.wall};
     stored.truncation_epoch = EpochOfLastTruncation(runtime_.topics(), partition);
     stored.moved_from_link = runtime_.topics().links().CopyingLinkOf(partition.topic);
     const Group* group = runtime_.speculative().Find(commit.group());
+    if (offset.has_start_offset()) {
+      if (group == nullptr || !group->offsets.contains(partition))
+        writer.Put(RecordOfOffset(commit.group(), partition, stored));
+      continue;
+    }
     if (transaction_number) {
       AddPendingOffset(writer, commit.group(),
                        {partition, ProducerId(commit.transaction().producer_id())}, stored,
@@ -186,8 +191,10 @@ absl::Status OffsetCommitHandler::CheckOffset(const v1::CommitOffsetsRequest& co
     return MakeError(v1::UNKNOWN_TOPIC_OR_PARTITION, "topic ", topic, " has ", named->partitions,
                      " partitions; it has no partition ", offset.partition());
   }
-  if ((offset.offset() < 0 && !commit.kafka_rules()) || offset.leader_epoch() < -1) {
-    return MakeError(v1::INVALID_REQUEST, "offset ", offset.offset(), " at leader epoch ",
+  if (offset.has_start_offset() && (commit.has_transaction() || commit.kafka_rules()))
+    return MakeError(v1::INVALID_REQUEST, "start_offset cannot have a transaction or kafka_rules");
+  if ((PositionOf(offset) < 0 && !commit.kafka_rules()) || offset.leader_epoch() < -1) {
+    return MakeError(v1::INVALID_REQUEST, "offset ", PositionOf(offset), " at leader epoch ",
                      offset.leader_epoch(), " is not a valid position in ", topic, "-",
                      offset.partition());
   }

@@ -330,6 +330,48 @@ TEST_F(OffsetsTest, OffsetsAreHiddenWhileTheirTopicIsDeletedAndComeBackUnderItsN
   EXPECT_EQ(all_offsets().offsets(0).topic(), "old");
 }
 
+TEST_F(OffsetsTest, AStartOffsetNeverReplacesACommittedOne) {
+  EXPECT_EQ(CommitAlone(0, 42), v1::NONE);
+  v1::CommitOffsetsRequest commit;
+  commit.set_group("g");
+  commit.set_member_epoch(-1);
+  for (const int32_t partition : {0, 1}) {
+    v1::OffsetCommit& offset = *commit.add_offsets();
+    offset.set_topic("t");
+    offset.set_partition(partition);
+    offset.set_offset(-1);
+    offset.set_start_offset(7);
+  }
+  harness.coordinator->CommitOffsets(harness.NewRequest(), commit, harness.now);
+  harness.Run();
+  EXPECT_EQ(Read(0), 42);
+  EXPECT_EQ(Read(1), 7);
+}
+
+TEST_F(OffsetsTest, AConsumerThatAsksByNameWaitsWhileAnUndeleteCanBringItsOffsetBack) {
+  EXPECT_EQ(CommitAlone(0, 42), v1::NONE);
+  const TopicId old = harness.P("t", 0).topic;
+  bool is_deleted = true;
+  harness.coordinator->part<TopicView>().SetIsDeleted(
+      [&](TopicId id) { return is_deleted && id == old; });
+  harness.coordinator->TopicsChanged({{"t", std::nullopt}}, {}, harness.now);
+  const auto error_of = [&](int32_t partition) {
+    v1::FetchOffsetsRequest fetch;
+    fetch.set_group("g");
+    fetch.add_topics()->set_topic("t");
+    fetch.mutable_topics(0)->add_partitions(partition);
+    const RequestId request = harness.NewRequest();
+    harness.coordinator->FetchOffsets(request, fetch, harness.now);
+    harness.Run();
+    const auto& response = std::get<v1::FetchOffsetsResponse>(harness.ReplyTo(request)->response);
+    return response.offsets(0).error().code();
+  };
+  EXPECT_EQ(error_of(0), v1::UNSTABLE_OFFSET_COMMIT);
+  EXPECT_EQ(error_of(1), v1::UNKNOWN_TOPIC_OR_PARTITION);
+  is_deleted = false;
+  EXPECT_EQ(error_of(0), v1::UNKNOWN_TOPIC_OR_PARTITION);
+}
+
 TEST_F(OffsetsTest, ATopicDeletedBetweenTwoCoordinatorsIsDroppedByTheNext) {
   EXPECT_EQ(CommitAlone(0, 42), v1::NONE);
   const PartitionId old = harness.P("t", 0);

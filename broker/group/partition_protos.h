@@ -35,6 +35,11 @@ LeaderEpoch LeaderEpochOf(const Message& offset) {
 v1::CommittedOffset OffsetToProto(const TopicView& topics, const PartitionId& partition,
                                   const StoredOffset* offset);
 
+// Returns the position that a commit asks to store.
+inline int64_t PositionOf(const v1::OffsetCommit& commit) {
+  return commit.has_start_offset() ? commit.start_offset() : commit.offset();
+}
+
 }  // namespace conclave::group
 
 #endif  // CONCLAVE_BROKER_GROUP_PARTITION_PROTOS_H_

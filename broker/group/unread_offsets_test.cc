@@ -78,6 +78,17 @@ TEST_F(UnreadOffsetsTest, TheRetentionBeginsWithTheEndOfTheSubscriptionAndSurviv
   EXPECT_EQ(Read("t", 0), 1);
 }
 
+TEST_F(UnreadOffsetsTest, TheOffsetsOfADeletedTopicWaitForItsUndelete) {
+  const TopicId old = harness.P("old", 0).topic;
+  bool is_deleted = true;
+  harness.coordinator->part<TopicView>().SetIsDeleted(
+      [&](TopicId id) { return is_deleted && id == old; });
+  Subscribe({"t"});
+  WaitDays(8);
+  is_deleted = false;
+  EXPECT_EQ(Read("old", 0), 2);
+}
+
 TEST_F(UnreadOffsetsTest, AReaderBetweenTwoChecksEndsTheRetention) {
   Subscribe({"t"});
   WaitDays(6);

@@ -127,7 +127,11 @@ void AssignedPartitions::HandleError(const TopicPartition& name, AssignedPartiti
   // Records that were fetched before the error are valid, and are returned first.
   if (now >= *partition.refused_since + context_.options.final_error_timeout &&
       partition.buffer.empty()) {
-    return Fail(name, partition, status);
+    if (!IsRetriable(code)) return Fail(name, partition, status);
+    // Poll() returns the error, but the disk or the bucket may still recover.
+    partition.failure = status;
+    partition.refused_since.reset();
+    return context_.wake();
   }
   LOG(WARNING) << "the consumer retries " << ToString(name)
                << " after the error: " << Describe(status);

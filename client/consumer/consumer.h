@@ -88,8 +88,11 @@ class Consumer {
   // read until it is repositioned with Seek(), or removed with Assign(). The errors are:
   //
   // OFFSET_OUT_OF_RANGE and LOG_TRUNCATED with the policy kNone; UNKNOWN_TOPIC_OR_PARTITION if the
-  // topic was deleted; and every storage error or error that is not retriable, if it lasted for
+  // topic was deleted; and every error that is not retriable, if it lasted for
   // `final_error_timeout`.
+  //
+  // Poll also returns a STORAGE_ERROR each time it has lasted for `final_error_timeout`. The
+  // consumer keeps trying, and continues by itself when the disk or the bucket works again.
   //
   // A malformed batch, whose records cannot be read, causes such an error, too. The consumer does
   // not skip these records by itself. UnreadableRecordsOf() returns the offsets of the records, and

@@ -432,7 +432,7 @@ TEST_F(ConsumerTest, ATopicDeletedWhileNothingComesIsTold) {
   EXPECT_LE(cluster_.clock().Now() - deleted, options_.unknown_topic_timeout * 2);
 }
 
-TEST_F(ConsumerTest, ADamagedLogIsToldOnceItWasTriedForLongEnough) {
+TEST_F(ConsumerTest, ALastingStorageErrorIsReportedUntilItEnds) {
   cluster_.world().CreateTopic("t", 1);
   Append(9);
   for (int broker = 1; broker <= 3; ++broker) cluster_.world().damaged_from[broker] = Offset(6);
@@ -443,10 +443,8 @@ TEST_F(ConsumerTest, ADamagedLogIsToldOnceItWasTriedForLongEnough) {
   EXPECT_EQ(ErrorCodeOf(PollOnce(10, Duration::Seconds(60))), v1::STORAGE_ERROR);
   EXPECT_GE(cluster_.clock().Now() - begun, Duration::Seconds(20));
   EXPECT_GT(Count(Kind::kTrouble), 3);
+  EXPECT_EQ(ErrorCodeOf(PollOnce(10, Duration::Seconds(60))), v1::STORAGE_ERROR);
   cluster_.world().damaged_from.clear();
-  EXPECT_TRUE(PollOnce(10, Duration::Seconds(60)).ok());
-  EXPECT_EQ(read_[0].size(), 6u);
-  consumer_->Seek(Name(0), StartAt::At(Offset(6)));
   ASSERT_TRUE(ReadTo(9));
 }
 

@@ -42,8 +42,13 @@ void CommitQueue::SendCommits() {
     consumed = consumed || waiter.scope == Scope::kConsumed;
   }
   v1::CommitOffsetsRequest request = NewCommit();
-  // A late commit of the member could replace the offsets of a later transaction.
-  Sent sent = transactional_ ? Sent() : held_.AddToCommit(consumed, request);
+  Sent sent;
+  if (!transactional_) {
+    sent = held_.AddToCommit(consumed, request);
+  } else if (!consumed) {
+    // A late normal commit could replace the offsets of a later transaction.
+    sent = held_.AddStartOffsets(request);
+  }
   if (sent.empty()) {
     for (Waiter& waiter : waiters) waiter.done(absl::OkStatus());
     return;
@@ -87,7 +92,8 @@ absl::Status CommitQueue::ApplyCommitResults(const v1::CommitOffsetsResponse& re
       if (first.ok()) first = StatusFromError(result.error());
       continue;
     }
-    held_.NoteCommitted(name, offset->second, generation);
+    // The coordinator may have ignored a start offset.
+    if (!transactional_) held_.NoteCommitted(name, offset->second, generation);
   }
   if (first.ok() && answered < sent.size()) {
     return MakeError(v1::UNKNOWN_SERVER_ERROR, "the coordinator returned results for ", answered,

@@ -31,7 +31,7 @@ class CommitQueue {
   };
 
   // `on_answered` runs after the callbacks of each request. With `transactional`, the queue sends
-  // nothing, because the producer commits the offsets.
+  // only start offsets, because the producer commits the offsets.
   CommitQueue(bool transactional, HeldPartitions& held, CoordinatorCaller& caller,
               Membership& membership, std::function<void()> on_answered)
       : transactional_(transactional),

@@ -185,6 +185,8 @@ void GroupAdmin::ListAt(std::shared_ptr<Listing> listing,
         for (const auto& [id, response] : answers) {
           if (response.ok()) {
             for (const auto& group : response->groups()) listing->groups[group.group()] = group;
+            if (response->has_incomplete())
+              listing->failures[kNoBroker.value()] = StatusFromError(response->incomplete());
           } else {
             listing->failures[id.value()] = MakeError(
                 ErrorCodeOf(response.status()), "broker ", id.value(),

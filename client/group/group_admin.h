@@ -40,7 +40,8 @@ class GroupAdmin {
 
   struct AvailableGroups {
     v1::ListGroupsResponse response;
-    // The error of each broker whose groups are missing, by broker id.
+    // The error of each broker whose groups are missing, by broker id. The id -1 stands for the
+    // groups that have no coordinator.
     std::map<int32_t, absl::Status> failures;
   };
 

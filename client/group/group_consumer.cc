@@ -260,7 +260,9 @@ void GroupConsumer::CommitInBackground(CommitQueue::Scope scope) {
 }
 
 void GroupConsumer::CommitChosenPositions() {
-  if (held_.HasChosenPositions() && IsMember() && !options_.transactional)
+  // The next owner would choose the earliest offset again.
+  if (options_.transactional && options_.consumer.reset == ResetPolicy::kEarliest) return;
+  if (held_.HasChosenPositions() && IsMember())
     CommitInBackground(CommitQueue::Scope::kChosenPositions);
 }
 

@@ -67,8 +67,8 @@ struct GroupConsumerOptions {
   // policy could choose a later position for the partition's next owner, which would skip records.
   bool auto_commit = true;
   Duration auto_commit_interval = Duration::Seconds(5);
-  // If true, the member commits nothing itself, and `auto_commit` has no effect. Its offsets go
-  // into the transactions of a TransactionalProducer; see OffsetsForTransaction().
+  // If true, the member commits only its first position, and `auto_commit` has no effect. Its
+  // offsets go into the transactions of a TransactionalProducer; see OffsetsForTransaction().
   bool transactional = false;
   // How long the member retries a commit.
   Duration commit_timeout = Duration::Seconds(30);

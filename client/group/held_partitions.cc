@@ -173,6 +173,15 @@ HeldPartitions::Offsets HeldPartitions::AddToCommit(bool consumed,
   return added;
 }
 
+HeldPartitions::Offsets HeldPartitions::AddStartOffsets(v1::CommitOffsetsRequest& request) const {
+  Offsets added = AddToCommit(/*consumed=*/false, request);
+  for (v1::OffsetCommit& offset : *request.mutable_offsets()) {
+    offset.set_start_offset(offset.offset());
+    offset.set_offset(-1);
+  }
+  return added;
+}
+
 void HeldPartitions::NoteCommitted(const TopicPartition& name, Offset offset, uint64_t generation) {
   uncommitted_.Committed(name, offset);
   const auto held = held_.find(name);

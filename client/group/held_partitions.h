@@ -73,6 +73,9 @@ class HeldPartitions {
   // Adds the uncommitted offsets to `request` and returns them. If `consumed` is false, it adds
   // only positions that the reset policy chose.
   Offsets AddToCommit(bool consumed, v1::CommitOffsetsRequest& request) const;
+  // Adds the positions that the reset policy chose as start offsets (see group.proto), and returns
+  // them.
+  Offsets AddStartOffsets(v1::CommitOffsetsRequest& request) const;
   // Notes the success of a commit that was sent in `generation`.
   void NoteCommitted(const TopicPartition& name, Offset offset, uint64_t generation);
   // Adds the offsets of all records that Poll() has returned to a transaction's offset commit.

@@ -15,6 +15,7 @@ struct TransactionAdmin::Listing {
   void Add(BrokerId id, const absl::StatusOr<v1::ListTransactionsResponse>& response) {
     if (response.ok()) {
       for (const auto& each : response->transactions()) found[each.transactional_id()] = each;
+      if (response->has_incomplete()) failure.Update(StatusFromError(response->incomplete()));
     } else {
       failure = MakeError(ErrorCodeOf(response.status()), "broker ", id.value(),
                           " did not list its transactions: ", response.status().message());

@@ -127,11 +127,12 @@ TEST_F(GroupConsumerTest, ACommitThatWaitsForAnotherOneSurvivesClose) {
 // The next member must still read the records that arrive meanwhile.
 TEST_F(GroupConsumerTest, RecordsThatArriveAfterAMemberDiedEarlyAreNotSkipped) {
   Begin(2, 10);
-  for (const bool auto_commit : {true, false}) {
+  for (const std::string group : {"automatic", "manual", "transactional"}) {
     client::GroupConsumerOptions options = world_.Options();
     options.consumer.reset = client::ResetPolicy::kLatest;
-    options.group = auto_commit ? "automatic" : "manual";
-    options.auto_commit = auto_commit;
+    options.group = group;
+    options.auto_commit = group == "automatic";
+    options.transactional = group == "transactional";
     const auto end = world_.cluster.world().At("t", 0).end().value();
     Member& first = world_.Join(options);
     first.PollOn();

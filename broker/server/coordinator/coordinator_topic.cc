@@ -40,6 +40,17 @@ absl::Status CoordinatorTopic::CheckConfirmed(int32_t partition) const {
                    replicas_.lease().Explanation());
 }
 
+absl::Status CoordinatorTopic::CheckAllLed() const {
+  if (topic() == nullptr) return absl::OkStatus();
+  for (size_t i = 0; i < topic()->partitions.size(); ++i) {
+    if (topic()->partitions[i].leader != kNoBroker) continue;
+    return MakeError(v1::COORDINATOR_NOT_AVAILABLE, "some ", kind_.subject,
+                     "s are unknown, because ", kind_.topic, "-", i,
+                     " has no leader. Run 'conclave cluster health'");
+  }
+  return absl::OkStatus();
+}
+
 v1::NodeHint CoordinatorTopic::HintOf(int32_t partition) const {
   v1::NodeHint hint;
   if (topic() == nullptr || !CheckConfirmed(partition).ok()) return hint;

@@ -37,6 +37,8 @@ class CoordinatorTopic {
   v1::NodeHint HintOf(int32_t partition) const;
   // Returns an error if this broker leads the partition, but its leadership lease has expired.
   absl::Status CheckConfirmed(int32_t partition) const;
+  // Returns COORDINATOR_NOT_AVAILABLE if any partition has no leader.
+  absl::Status CheckAllLed() const;
 
   // Returns the coordinator of `key`, with its address at the client's listener. Errors:
   // COORDINATOR_NOT_AVAILABLE if the topic does not exist yet, or if the partition has no leader.

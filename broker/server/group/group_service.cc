@@ -48,10 +48,11 @@ v1::GroupDescription FailedDescription(const std::string& group, const absl::Sta
 // names. The coordinator checks everything else.
 absl::Status CheckRequest(const MetadataImage& image, const v1::CommitOffsetsRequest& request) {
   for (const v1::OffsetCommit& commit : request.offsets()) {
-    if ((commit.offset() < 0 && !request.kafka_rules()) ||
-        commit.offset() > group::kMaxCommittedOffset || commit.leader_epoch() < -1) {
+    const int64_t offset = group::PositionOf(commit);
+    if ((offset < 0 && !request.kafka_rules()) || offset > group::kMaxCommittedOffset ||
+        commit.leader_epoch() < -1) {
       return MakeError(v1::INVALID_REQUEST, "group ", request.group(), ": cannot commit offset ",
-                       commit.offset(), " with leader epoch ", commit.leader_epoch(), " for ",
+                       offset, " with leader epoch ", commit.leader_epoch(), " for ",
                        commit.topic(), "-", commit.partition(),
                        "; no offset of this request was committed. An offset ",
                        "must be between 0 and 2^62, and a leader epoch at least -1 (unknown)");
@@ -464,8 +465,10 @@ void GroupService::ListGroups(const v1::ListGroupsRequest& request, const Reques
   for (const auto& [partition, driver] : std::map(coordinators_.drivers()))
     driver->Coordinator()->ListGroups(NewRequest(lists.Add()), request,
                                       std::bind_front(&GroupPermissions::MayList, &permissions));
-  lists.All().Then([permissions, respond](const auto& replies) mutable {
+  const absl::Status complete = coordinators_.topic().CheckAllLed();
+  lists.All().Then([permissions, complete, respond](const auto& replies) mutable {
     v1::ListGroupsResponse response;
+    if (!complete.ok()) *response.mutable_incomplete() = ErrorFromStatus(complete);
     for (const group::Reply& reply : replies) {
       if (!reply.status.ok()) return respond(reply.status);
       response.MergeFrom(std::get<v1::ListGroupsResponse>(reply.response));

@@ -263,6 +263,8 @@ void TransactionService::List(const v1::ListTransactionsRequest& request,
   for (int32_t i = 0; i < coordinators_.topic().partitions(); ++i)
     status.Update(coordinators_.topic().CheckConfirmed(i));
   v1::ListTransactionsResponse response;
+  if (const absl::Status complete = coordinators_.topic().CheckAllLed(); !complete.ok())
+    *response.mutable_incomplete() = ErrorFromStatus(complete);
   for (const auto& [partition, driver] : coordinators_.drivers()) {
     status.Update(driver->CheckServing());
     for (const auto& [id, transaction] : driver->transactions().all()) {

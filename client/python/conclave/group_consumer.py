@@ -61,8 +61,8 @@ class GroupConsumer(RecordSource):
           False, the consumer gets all records at once.
         rack: the rack of the consumer, as in the brokers' setting `rack`. The consumer reads
           from an in-sync replica in this rack, and from the leader while no such replica works.
-        transactional: the member commits nothing itself, and `auto_commit` has no effect. Pass it
-          to a TransactionalProducer, whose transactions commit its offsets.
+        transactional: the member commits only its first position, and `auto_commit` has no effect.
+          Pass it to a TransactionalProducer, whose transactions commit its offsets.
         auto_commit: commits the offsets of consumed records every `auto_commit_interval`, before
           the member gives up partitions, and in close(). Otherwise only commit() does.
         client_id: a name that 'conclave group describe' shows. Quotas use the one in `config`.

@@ -17,6 +17,7 @@ from waiting import wait_until
 from conclave import (ConclaveError, Consumer, ErrorCode, GroupConsumer, Producer, TopicPartition,
                       TransactionalProducer, aio)
 from conclave._base.channels import Channels
+from conclave._read.reader import Reader
 
 
 @contextlib.contextmanager
@@ -95,6 +96,39 @@ class TransactionTest(ClusterCase):
             producer.send(first, b"c")
         self.assertEqual((self.values(first), self.values(second)), ([b"a", b"c"], [b"b"]))
         self.assertEqual(self.values(first, read_committed=False), [b"a", b"aborted", b"c"])
+
+    def test_a_member_commits_where_latest_has_begun(self):
+        topic = self.create(records=2)
+        member = self.member(topic, reset="latest")
+        wait_until(lambda: member.poll(0.1) or member.committed() == {TopicPartition(topic, 0): 2},
+                   "the start is committed")
+
+    def test_an_abort_restarts_a_partition_that_an_error_has_stopped(self):
+        topic = self.create(records=1)
+        member = self.member(topic)
+        producer = self.producer(consumer=member)
+        refusal = ConclaveError(ErrorCode.MESSAGE_TOO_LARGE, "too large")
+        with mock.patch.object(Reader, "_handle_result",
+                               lambda reader, wanted, _: reader._handle_error(wanted.partition, refusal)):
+            with self.assertCode(ErrorCode.MESSAGE_TOO_LARGE), producer.transaction():
+                self.read(member, 1)
+        self.read(member, 1)
+
+    def test_a_partition_continues_after_a_lasting_storage_error(self):
+        consumer = self.enterContext(Consumer(self.bootstrap, [], start="earliest"))
+        outage = ConclaveError(ErrorCode.STORAGE_ERROR, "the bucket does not answer")
+        with mock.patch("conclave._read.reader._FINAL_ERROR_TIMEOUT", 0), mock.patch.object(
+                Reader, "_handle_result",
+                lambda reader, wanted, _: reader._handle_error(wanted.partition, outage)):
+            consumer.assign([self.create(records=1)])
+            with self.assertCode(ErrorCode.STORAGE_ERROR):
+                self.read(consumer, 1)
+
+        def continues():
+            with contextlib.suppress(ConclaveError):
+                return consumer.poll(0.2)
+
+        wait_until(continues, "the consumer continues")
 
     def test_an_open_transaction_holds_back_readers_and_lookups(self):
         topic = self.create(records=2)

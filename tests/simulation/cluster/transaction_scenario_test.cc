@@ -17,6 +17,7 @@
 #include "common/data/record/transaction_marker.h"
 #include "common/network/rpc/admin_methods.h"
 #include "common/network/rpc/fetch_payloads.h"
+#include "common/network/rpc/group_methods.h"
 #include "common/network/rpc/peer_methods.h"
 #include "common/network/rpc/produce_payloads.h"
 #include "common/network/rpc/transaction_methods.h"
@@ -144,6 +145,26 @@ TEST_P(TransactionScenario, ATransactionAtOffsetZeroIsHiddenUntilItCommits) {
   End(true);
   EXPECT_THAT(Read("t"), ElementsAre("committed"));
   EXPECT_THAT(Read("t", /*read_committed=*/false), ElementsAre("aborted", "committed"));
+}
+
+TEST_P(TransactionScenario, AListSaysThatItIsIncompleteWhileACoordinatorIsMissing) {
+  v1::FindCoordinatorRequest find;
+  find.set_group("g");
+  Ask(kFirstBroker, group_methods::kFindCoordinator, find).IgnoreError();  // Creates the topic.
+  cluster_.RunFor(Duration::Seconds(5));
+  const auto incomplete_lists = [&] {
+    return int{Ask(kFirstBroker, group_methods::kListGroups, {}).value().has_incomplete()} +
+           int{Ask(kFirstBroker, transaction_methods::kListTransactions, {})
+                   .value()
+                   .has_incomplete()};
+  };
+  EXPECT_EQ(incomplete_lists(), 0);
+  plane().Kill(kFirstBroker);
+  cluster_.RunFor(Duration::Seconds(10));
+  for (const int node : Others(kFirstBroker)) plane().Kill(node);
+  plane().Start(kFirstBroker);
+  cluster_.RunFor(Duration::Seconds(10));
+  EXPECT_EQ(incomplete_lists(), 2);
 }
 
 TEST_P(TransactionScenario, ACoordinatorThatRestartsInItsLeaderEpochRepeatsNoProducerId) {

@@ -174,6 +174,8 @@ absl::StatusOr<v1::console::GroupSummaries> ListGroupSummaries(ClusterConnection
                                           " are missing: ", answer.status().message(), "."));
       continue;
     }
+    if (answer->has_incomplete() && summaries.problems().empty())
+      summaries.add_problems("The list is incomplete: " + answer->incomplete().message() + ".");
     for (const v1::GroupListing& group : answer->groups()) {
       groups[group.group()] = &group;
       if (group.type() == kShareGroupType) share_groups.insert(group.group());

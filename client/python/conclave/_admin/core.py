@@ -196,7 +196,8 @@ class AdminCore:
 
     async def _ask_all_brokers(self, method: Method, request: Any, things: str) -> list[Any]:
         """Returns the answers of all brokers about the `things` that they coordinate. Fails if one
-        does not answer, because an incomplete list would look complete."""
+        does not answer or some have no coordinator, because an incomplete list would look
+        complete."""
         deadline = time.monotonic() + self._timeout
         pause = Backoff(0.05, 0.5)
         while True:
@@ -208,15 +209,19 @@ class AdminCore:
                 for broker in brokers), return_exceptions=True)
             failed = [(broker, answer) for broker, answer in zip(brokers, answers)
                       if isinstance(answer, BaseException)]
-            if not failed:
+            if failed:
+                broker, cause = failed[0]
+                if not isinstance(cause, ConclaveError):
+                    raise cause
+                error = ConclaveError(cause.code, f"broker {broker.broker_id} did not return the "
+                                      f"{things} that it coordinates: {cause.message}")
+            elif gaps := [one.incomplete for one in answers if one.HasField("incomplete")]:
+                error = error_from_message(gaps[0])
+            else:
                 return answers
-            broker, error = failed[0]
             wait = pause.next()
-            if not isinstance(error, ConclaveError):
-                raise error
             if not error.retriable or time.monotonic() + wait >= deadline:
-                raise ConclaveError(error.code, f"broker {broker.broker_id} did not return the "
-                                    f"{things} that it coordinates: {error.message}")
+                raise error
             await asyncio.sleep(wait)
 
     async def _ask_coordinator(self, group: str, method: str, request: Any, timeout: float,

@@ -11,7 +11,7 @@ from conclave._base import messages
 from conclave._base.channels import error_from_message
 from conclave._group.coordinator import GroupCaller
 from conclave._group.membership import LOSS_OF_MEMBERSHIP, Membership
-from conclave._group.offsets import COMMIT_OFFSETS
+from conclave._group.offsets import COMMIT_OFFSETS, raise_first_error
 from conclave._read.reader import Reader
 from conclave.errors import ConclaveError, ErrorCode
 from conclave.records import TopicPartition
@@ -144,6 +144,18 @@ class Committer:
                 await self._send(membership, offsets, deadline - time.monotonic())
         finally:
             self.lock.release()
+
+    async def commit_starts(self, membership: Membership, timeout: float) -> None:
+        """Commits the positions that the reset policy chose as start offsets, which never replace
+        the offsets of a transaction. Raises the first error."""
+        async with self.lock:
+            request = self.request_for(membership, {
+                name: held.chosen for name, held in self.held.items()
+                if held.chosen is not None and held.committed is None})
+            for one in request.offsets:
+                one.start_offset, one.offset = one.offset, -1
+            if request.offsets:
+                raise_first_error(await self._caller.call(COMMIT_OFFSETS, request, timeout))
 
     def require(self, offsets: Mapping[TopicPartition, int]) -> None:
         """Raises an error unless the member owns all these partitions."""

@@ -280,6 +280,16 @@ class GroupMember:
         self.reader.settle()
         await self._committer.commit(self.membership, timeout, consumed)
 
+    async def _commit_chosen_positions(self) -> None:
+        if not self._options.transactional:
+            return await self._commit_or_report(consumed=False)
+        if self._options.reset == "earliest":
+            return  # The next owner would choose the earliest offset again.
+        try:
+            await self._committer.commit_starts(self.membership, self._options.commit_timeout)
+        except ConclaveError as error:
+            self._report(GroupEvent("trouble", error=error))
+
     async def _auto_commit(self) -> None:
         while True:
             await asyncio.sleep(self._options.auto_commit_interval)
@@ -303,7 +313,7 @@ class GroupMember:
         if event.kind == "reset" and held is not None:
             held.chosen = event.to_offset
             held.consumed = held.received = None
-            self._loop.spawn(self._commit_or_report(consumed=False))
+            self._loop.spawn(self._commit_chosen_positions())
         self._loop.callbacks.add(self._options.on_position, event)
 
     # --- Membership

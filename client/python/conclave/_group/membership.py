@@ -286,10 +286,16 @@ class Membership:
 
     def _begin_silence(self) -> None:
         self._is_silent = True
+        assert self._silence_timer is not None
+        if asyncio.get_running_loop().time() > self._silence_timer.when() + 0.5:
+            why = ("this process could not send heartbeats, because it was paused or one call held "
+                   "the interpreter's lock; session_timeout must exceed the longest such call. The "
+                   f"coordinator of group {self._caller.group}")
+        else:
+            why = f"the coordinator of group {self._caller.group} does not answer, and"
         self._owner.on_silence(ConclaveError(
-            ErrorCode.REQUEST_TIMED_OUT,
-            f"the coordinator of group {self._caller.group} does not answer, and may give the "
-            "partitions to other members; this member returns no records until it answers"))
+            ErrorCode.REQUEST_TIMED_OUT, f"{why} may give the partitions to other members; this "
+            "member returns no records until it answers"))
 
     def _end_silence(self) -> None:
         if self._silence_timer is not None:

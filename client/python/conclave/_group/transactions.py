@@ -79,11 +79,12 @@ class MemberTransactions:
         await self._run(abort)
 
     def rewind(self) -> None:
-        """Returns to the committed offsets of the group, if the program has left them."""
+        """Returns to the committed offsets of the group, if the program has left them, or if an
+        error has stopped a partition."""
         self._reader.withdraw()
         self._committer.released_early.clear()
-        if any(held.outstanding or held.sought is not None
-               for held in self._committer.held.values()):
+        if any(held.outstanding or held.sought is not None or self._reader.has_failed(name)
+               for name, held in self._committer.held.items()):
             self._rebalancer.rewind()
 
     def _loss(self) -> ConclaveError | None:

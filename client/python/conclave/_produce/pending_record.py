@@ -184,3 +184,11 @@ class PendingRecord(Latch, Future[RecordMetadata]):
     _condition = property(lambda self: self._watch().condition)
     _state = property(lambda self: self._watch().state)
     _waiters = property(lambda self: self._watch().waiters)
+
+    def _get_snapshot(self) -> tuple[bool, bool, RecordMetadata | None, ConclaveError | None]:
+        """Returns what asyncio.wrap_future() reads since Python 3.15: whether the future is done,
+        whether it is cancelled, its result, and its error."""
+        if not self.done():
+            return False, False, None, None
+        error = self.exception()
+        return True, False, None if error else self.result(), error

@@ -103,6 +103,11 @@ class Reader:
     def assigned(self) -> list[TopicPartition]:
         return list(self._partitions)
 
+    def has_failed(self, name: TopicPartition) -> bool:
+        """Returns true if an error has stopped the partition until it gets a new position."""
+        partition = self._partitions.get(name)
+        return partition is not None and partition.state is State.FAILED
+
     def find(self, name: TopicPartition) -> ReadPartition | None:
         return self._partitions.get(name)
 
@@ -502,5 +507,8 @@ class Reader:
         if partition.refused_since is None:
             partition.refused_since = now
         if now >= partition.refused_since + _FINAL_ERROR_TIMEOUT and not partition.records:
-            return partition.fail(error)
+            if not error.retriable:
+                return partition.fail(error)
+            # poll() raises the error, but the disk or the bucket may still recover.
+            partition.failure, partition.refused_since = error, None
         self._report(ConsumerEvent("trouble", partition.name, partition.fetch_offset, error=error))
