@@ -19,18 +19,24 @@
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/types/ids.h"
+#include "common/data/metadata/topic_name.h"
 
 namespace conclave::group {
 namespace {
 
 using PartitionNames = std::set<std::pair<std::string, int32_t>>;
 
-// Returns the partitions of deleted topics for which `group` keeps an offset. It may be null.
+// Returns the partitions of deleted topics for which `group` keeps an offset. It may be null. The
+// names have the form of NameWhileDeleted().
 PartitionNames HiddenOffsets(const Group* group, const TopicView& topics) {
   PartitionNames names;
   if (group == nullptr) return names;
   for (const auto& [partition, offset] : group->offsets) {
-    if (topics.IsDeleted(partition.topic)) names.emplace(offset.topic, partition.index.value());
+    if (!topics.IsDeleted(partition.topic)) continue;
+    // StaleOffsetCorrector marks these offsets, but its records may not be committed yet.
+    const bool is_marked = offset.topic.ends_with(NameWhileDeleted(""));
+    names.emplace(is_marked ? offset.topic : NameWhileDeleted(offset.topic),
+                  partition.index.value());
   }
   return names;
 }
@@ -130,9 +136,10 @@ v1::FetchOffsetsResponse GroupQueryHandler::OffsetsOf(const v1::FetchOffsetsRequ
         out.set_topic_id(topic.topic_id());
         out.set_partition(number);
         if (!hidden) hidden = HiddenOffsets(group, runtime_.topics());
-        *out.mutable_error() = ErrorFromStatus(hidden->contains({topic.topic(), number})
-                                                   ? OffsetMayReturn(topic.topic())
-                                                   : partition.status());
+        *out.mutable_error() =
+            ErrorFromStatus(hidden->contains({NameWhileDeleted(topic.topic()), number})
+                                ? OffsetMayReturn(topic.topic())
+                                : partition.status());
         continue;
       }
       const StoredOffset* offset = nullptr;

@@ -342,7 +342,8 @@ TEST_F(OffsetsTest, AStartOffsetNeverReplacesACommittedOne) {
     offset.set_offset(-1);
     offset.set_start_offset(7);
   }
-  harness.coordinator->part<OffsetCommitHandler>().CommitOffsets(harness.NewRequest(), commit, harness.now);
+  harness.coordinator->part<OffsetCommitHandler>().CommitOffsets(harness.NewRequest(), commit,
+                                                                 harness.now);
   harness.Run();
   EXPECT_EQ(Read(0), 42);
   EXPECT_EQ(Read(1), 7);
