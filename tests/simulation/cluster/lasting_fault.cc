@@ -101,6 +101,8 @@ void LastingFault::BreakNode(const std::string& topic, const std::vector<std::st
   }
   if (is_broker && cluster_.StateOf(topic, 0)->flush_policy != v1::FLUSH_POLICY_REPLICATED) {
     faults.emplace_back("has a slow disk", [&] {
+      // Health names only a disk that is five times slower than the others (decision 0104).
+      plane_.EndDiskStalls();
       plane_.DisksOf(node_)[static_cast<size_t>(disk)].slowness = Duration::Seconds(1);
     });
   }

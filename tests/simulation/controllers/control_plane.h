@@ -215,6 +215,8 @@ class ControlPlane {
   int DiskWith(int broker, const broker::Replica& replica) const;
   // Gives all disks of all nodes unlimited space and their usual speed, and lets appends succeed.
   void RepairDisks();
+  // Ends the random stalls that DiskSpeed::slow gives to all disks.
+  void EndDiskStalls() { options_.disks.slow = 0; }
   // The following functions need a broker that is up. The first one ignores directories that are
   // offline.
   std::vector<broker::ReplicaManager*> ShardsOf(int broker);
@@ -294,7 +296,7 @@ class ControlPlane {
 
   Random random_;
   Random disk_random_;
-  const Options options_;
+  Options options_;
   SimScheduler own_scheduler_;
   SimScheduler& scheduler_ = options_.scheduler != nullptr ? *options_.scheduler : own_scheduler_;
   bucket::SimBucket bucket_{scheduler_, random_.Fork("bucket")};
