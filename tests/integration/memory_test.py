@@ -360,7 +360,8 @@ class HostileUserTest(AttackedCluster):
             for body in dict.fromkeys(requests.encode(case) for case in ({}, {NEW_NAME: True})):
                 with contextlib.ExitStack() as connections:
                     send(requests, (body.replace(NEW_NAME.encode(), name) for name in self.names), connections)
-                    self.assert_others_can_start()
+                    with self.subTest(requests.name):
+                        self.assert_others_can_start()
                 for node, mib in before.items():
                     self.assertLess(memory_mib(node, "VmHWM") - mib, FLOOD_MIB, (requests.name, node.role))
         self.assertEqual(self.metric("conclave_broker_active"), 1)

@@ -3,6 +3,9 @@
 #include <glog/logging.h>
 #include <gtest/gtest.h>
 
+#include <string>
+#include <vector>
+
 #include "common/network/rpc/method_rule.h"
 #include "tests/simulation/operator/request_forms.h"
 
@@ -12,17 +15,22 @@ namespace {
 TEST(OperatorSimulationTest, KeepsTheRulesAndEachMethodSucceedsSometimes) {
   FLAGS_minloglevel = google::GLOG_FATAL;
   cluster_sim::Coverage sum;
-  for (uint64_t seed = 1; seed <= 40; ++seed) {
+  const auto failing_methods = [&sum] {
+    std::vector<std::string> names;
+    for (const RequestForm& form : RequestForms()) {
+      const std::string name(DescriptorOf(form.method).name());
+      // This method needs a stopped broker without replicas, which these few seeds do not have.
+      if (name != "UnregisterBroker" && sum[name] == 0) names.push_back(name);
+    }
+    return names;
+  };
+  // Some methods succeed only after another one, such as AlterRoles after the user's creation.
+  for (uint64_t seed = 1; seed <= 40 || (seed <= 100 && !failing_methods().empty()); ++seed) {
     const cluster_sim::RunResult result = RunSeed(seed);
     EXPECT_EQ(result.violation, "") << ReplayCommand(seed);
     sum += result.coverage;
   }
-  for (const RequestForm& form : RequestForms()) {
-    const std::string name(DescriptorOf(form.method).name());
-    // This method needs a stopped broker without replicas, which these few seeds do not have.
-    if (name == "UnregisterBroker") continue;
-    EXPECT_GT(sum[name], 0u) << name << " has always failed";
-  }
+  EXPECT_EQ(failing_methods(), std::vector<std::string>()) << "these have always failed";
   for (const char* event :
        {"clean promotions", "dead letters found", "disks replaced", "polled", "quorums recovered",
         "records audited", "restores", "transactions committed", "unclean elections"})
