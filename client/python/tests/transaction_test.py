@@ -103,26 +103,38 @@ class TransactionTest(ClusterCase):
         wait_until(lambda: member.poll(0.1) or member.committed() == {TopicPartition(topic, 0): 2},
                    "the start is committed")
 
+    def fail_fetches(self, code):
+        """The fetches of new consumers fail until the test clears the returned list."""
+        errors, handle = [ConclaveError(code, "the fetch has failed")], Reader._handle_result
+
+        def fail(reader, wanted, result):
+            for error in errors[:]:
+                return reader._handle_error(wanted.partition, error)
+            return handle(reader, wanted, result)
+
+        self.enterContext(mock.patch.object(Reader, "_handle_result", fail))
+        return errors
+
     def test_an_abort_restarts_a_partition_that_an_error_has_stopped(self):
-        topic = self.create(records=1)
-        member = self.member(topic)
+        errors = self.fail_fetches(ErrorCode.MESSAGE_TOO_LARGE)
+        member = self.member(self.create(records=1))
         producer = self.producer(consumer=member)
-        refusal = ConclaveError(ErrorCode.MESSAGE_TOO_LARGE, "too large")
-        with mock.patch.object(Reader, "_handle_result",
-                               lambda reader, wanted, _: reader._handle_error(wanted.partition, refusal)):
-            with self.assertCode(ErrorCode.MESSAGE_TOO_LARGE), producer.transaction():
+        with self.assertCode(ErrorCode.MESSAGE_TOO_LARGE), producer.transaction():
+            try:
                 self.read(member, 1)
-        self.read(member, 1)
+            finally:
+                errors.clear()
+        with producer.transaction():
+            self.read(member, 1)
 
     def test_a_partition_continues_after_a_lasting_storage_error(self):
-        consumer = self.enterContext(Consumer(self.bootstrap, [], start="earliest"))
-        outage = ConclaveError(ErrorCode.STORAGE_ERROR, "the bucket does not answer")
-        with mock.patch("conclave._read.reader._FINAL_ERROR_TIMEOUT", 0), mock.patch.object(
-                Reader, "_handle_result",
-                lambda reader, wanted, _: reader._handle_error(wanted.partition, outage)):
-            consumer.assign([self.create(records=1)])
-            with self.assertCode(ErrorCode.STORAGE_ERROR):
-                self.read(consumer, 1)
+        errors = self.fail_fetches(ErrorCode.STORAGE_ERROR)
+        self.enterContext(mock.patch("conclave._read.reader._FINAL_ERROR_TIMEOUT", 0))
+        consumer = self.enterContext(
+            Consumer(self.bootstrap, [self.create(records=1)], start="earliest"))
+        with self.assertCode(ErrorCode.STORAGE_ERROR):
+            self.read(consumer, 1)
+        errors.clear()
 
         def continues():
             with contextlib.suppress(ConclaveError):
