@@ -1,6 +1,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "controller/core/base/batch_builder.h"
+#include "controller/core/base/broker_records.h"
 #include "controller/core/core_harness.h"
 #include "controller/core/health/directory_health.h"
 #include "controller/core/health/stop_check.h"

@@ -167,7 +167,7 @@ def it_translates_the_variables_of_kafka():
     assert "hidden" not in log_of("conclave")
 
 
-def a_setting_that_the_user_has_changed_outlasts_the_variables():
+def test_that_a_live_setting_outlasts_the_variables():
     config = "conclave --bootstrap 127.0.0.1:7400 config"
     new_volume()
     start("-e KAFKA_LOG_RETENTION_HOURS=1 -e KAFKA_NUM_PARTITIONS=17")
@@ -205,7 +205,7 @@ if __name__ == "__main__":
         it_completes_an_interrupted_first_start,
         it_runs_as_any_user_with_settings_from_variables,
         it_translates_the_variables_of_kafka,
-        a_setting_that_the_user_has_changed_outlasts_the_variables,
+        test_that_a_live_setting_outlasts_the_variables,
         it_refuses_variables_that_it_cannot_obey,
         the_example_for_testcontainers_runs,
     ], DIAGNOSIS)

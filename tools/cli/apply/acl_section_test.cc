@@ -44,7 +44,7 @@ TEST(AclSectionTest, ANewMemberOfARoleNeverGetsWhatTheFileForbids) {
   const Plan plan = PlanAcls("role = 'staff'\ntopic = ['*', 'old']\noperation = 'read'", R"(acl = [
       {role = 'staff', topic = '*', operation = 'read'},
       {user = 'bob', topic = 'secret', operation = 'read', deny = true}])",
-                             {}, {.wanted = {{"staff", "bob"}}});
+                             {}, {.current = {}, .wanted = {{"staff", "bob"}}});
   EXPECT_EQ(plan.ToText(),
             "+ acl deny User:bob: read on topic \"secret\"\n"
             "- acl allow Role:staff: read on topic \"old\"\n"
@@ -54,14 +54,14 @@ TEST(AclSectionTest, ANewMemberOfARoleNeverGetsWhatTheFileForbids) {
 TEST(AclSectionTest, AFormerMemberNeverGetsTheNewPermissionsOfARole) {
   const Plan plan = PlanAcls("role = 'staff'\ntopic = 't'\noperation = 'read'",
                              "acl = [{role = 'staff', topic = ['t', 'new'], operation = 'read'}]",
-                             {}, {.current = {{"staff", "bob"}}});
+                             {}, {.current = {{"staff", "bob"}}, .wanted = {}});
   EXPECT_EQ(plan.ToText(), "+ role changes\n+ acl allow Role:staff: read on topic \"new\"\n");
 }
 
 TEST(AclSectionTest, AUserKeepsAPermissionThatMovesToARole) {
   const Plan plan = PlanAcls("user = 'bob'\ntopic = 't'\noperation = 'read'",
                              "acl = [{role = 'staff', topic = 't', operation = 'read'}]", {},
-                             {.wanted = {{"staff", "bob"}}});
+                             {.current = {}, .wanted = {{"staff", "bob"}}});
   EXPECT_EQ(plan.ToText(),
             "+ acl allow Role:staff: read on topic \"t\"\n"
             "+ role changes\n"
