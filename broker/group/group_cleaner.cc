@@ -212,7 +212,7 @@ void GroupCleaner::ExpireUnreadOffsets(const std::string& name, Now now) {
   std::vector<GroupRecord> records;
   size_t expired = 0;
   for (const auto& [partition, offset] : group.offsets) {
-    // No member can read a deleted topic, but one may wait for its undelete.
+    // The offsets of a deleted topic do not expire, because the group needs them after an undelete.
     const bool is_unread =
         used && !used->contains(partition.topic) && !runtime_.topics().IsDeleted(partition.topic);
     if (is_unread != offset.unread_since.has_value()) {

@@ -26,8 +26,8 @@ namespace {
 
 using PartitionNames = std::set<std::pair<std::string, int32_t>>;
 
-// Returns the partitions of deleted topics for which `group` keeps an offset. It may be null. The
-// names have the form of NameWhileDeleted().
+// Returns the partitions of deleted topics for which `group` keeps an offset. `group` may be null.
+// Each topic name has the suffix that NameWhileDeleted() adds.
 PartitionNames HiddenOffsets(const Group* group, const TopicView& topics) {
   PartitionNames names;
   if (group == nullptr) return names;

@@ -23,7 +23,8 @@ std::string Checksum(const nlohmann::json& object) {
   return absl::StrFormat("%08x", Crc32c(Canonical(object)));
 }
 
-// Our files have only integers. The conversion of a huge number to an integer would be undefined.
+// Conclave writes only integers into these files. The parser reads a number that exceeds 64 bits as
+// a double, and converting that to an integer is undefined behaviour.
 bool HasOnlyIntegers(const nlohmann::json& json) {
   return json.is_structured() ? std::all_of(json.begin(), json.end(), HasOnlyIntegers)
                               : !json.is_number_float();

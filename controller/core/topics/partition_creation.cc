@@ -63,8 +63,9 @@ Partition NewPartition(const MetadataImage& image, const ReplicaReports& reports
   // If no follower reaches the leader, all of them stay, because one of them will take over.
   if (connected.size() >= std::max<size_t>(EffectiveMinInsyncReplicas(configs, brokers.size()), 2))
     partition.isr = std::move(connected);
-  // FLUSH_POLICY_QUORUM needs three logs, and a broker may have no room for a new one. So the
-  // partition gets that policy only when its leader reports that the whole ISR has answered.
+  // FLUSH_POLICY_QUORUM needs three logs, and a broker may have no disk space for a new log. The
+  // partition therefore gets that policy later, when its leader reports that all in-sync replicas
+  // have a log.
   partition.flush_policy =
       IsUnsyncedAcknowledged(configs) ? v1::FLUSH_POLICY_REPLICATED : v1::FLUSH_POLICY_FSYNC;
   return partition;

@@ -15,9 +15,9 @@ namespace conclave::tools {
 // Returns true if the ACL allows or denies the permission to change ACLs.
 bool ConcernsAdministrator(const v1::Acl& acl);
 
-// All ACLs of the cluster. At no step does a plan allow what both the current and the wanted state
-// forbid. Where that permits it, the plan adds ACLs before it removes any, so that a client whose
-// ACL is replaced keeps its permission.
+// All ACLs of the cluster. While a plan runs, no user can do what both the current and the wanted
+// state forbid. If it is safe, the plan adds a new ACL before it removes an old one, so that a
+// client whose ACL is replaced keeps its permission.
 class AclSection : public Section {
  public:
   // RoleSection fills `members`.

@@ -16,9 +16,10 @@ struct RoleMembers {
   Set wanted;
 };
 
-// Takes an ACL that allows something to `principal`, and that was written for the members `meant`.
-// Returns true if it may allow more while the roles have the members `actual`: it then reaches a
-// further user, or a user who lacks one of the `denying` roles.
+// Returns true if an ALLOW ACL for `principal` may grant too much while roles change. The ACL was
+// written for the role members `meant`, but the roles have the members `actual`. It grants too much
+// if its role has an extra member, or if it applies to a user who should be in a role with a DENY
+// ACL and is not. `denying` has the names of the roles with a DENY ACL.
 bool MayAllowMore(const std::string& principal, const RoleMembers::Set& meant,
                   const RoleMembers::Set& actual, const std::set<std::string>& denying);
 
