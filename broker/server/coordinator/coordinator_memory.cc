@@ -27,6 +27,9 @@ struct BudgetTexts {
 constexpr BudgetTexts kStoredTexts{
     CoordinatorMemory::kStoredSetting, "groups, offsets and transactional ids",
     "Remove unused groups with 'conclave group delete', use the same ids again"};
+constexpr BudgetTexts kShareRangeTexts{
+    CoordinatorMemory::kStoredSetting, "groups and unfinished jobs",
+    "Let workers finish the waiting jobs, remove unused groups with 'conclave group delete'"};
 constexpr BudgetTexts kActiveTexts{
     CoordinatorMemory::kActiveSetting, "group members and open transactions",
     "Use fewer members, smaller subscriptions and smaller transactions"};
@@ -62,6 +65,12 @@ absl::Status CoordinatorMemory::Admit(const std::string& owner, StateSize growth
     return ShareUsedUp(v1::POLICY_VIOLATION, kStoredTexts, owner);
   if (!active.Admit(owner, growth.active)) return ShareUsedUp(v1::OVERLOADED, kActiveTexts, owner);
   return absl::OkStatus();
+}
+
+absl::Status CoordinatorMemory::AdmitShareRanges(const std::string& owner,
+                                                 absl::FunctionRef<bool()> adds_ranges) const {
+  if (!stored.ExceedsLimit(owner) || !adds_ranges()) return absl::OkStatus();
+  return ShareUsedUp(v1::POLICY_VIOLATION, kShareRangeTexts, owner);
 }
 
 void CoordinatorMemory::Resize(const std::string& owner, StateSize before, StateSize after) {

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <string>
 
+#include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "broker/server/coordinator/state_memory_limiter.h"
 #include "conclave/v1/health.pb.h"
@@ -36,6 +37,11 @@ struct CoordinatorMemory {
   // exceeds its budget. Returns the retriable OVERLOADED if `growth.active` does, because that
   // memory becomes free when members leave or transactions end.
   absl::Status Admit(const std::string& owner, StateSize growth);
+  // Checks whether a share group of `owner` may store an update. Running groups must outlast a
+  // leak of other groups, so this returns POLICY_VIOLATION only if the owner exceeds the whole
+  // budget for stored state, and `adds_ranges` returns true.
+  absl::Status AdmitShareRanges(const std::string& owner,
+                                absl::FunctionRef<bool()> adds_ranges) const;
   void Resize(const std::string& owner, StateSize before, StateSize after);
   // Adds a health warning to `broker` for each memory budget that is nearly full. The broker id in
   // `broker` must be set.

@@ -28,6 +28,12 @@ bool StateMemoryLimiter::Admit(const std::string& owner, size_t bytes) {
   return false;
 }
 
+bool StateMemoryLimiter::ExceedsLimit(const std::string& owner) const {
+  const MutexLock lock(mutex_);
+  const auto own = owners_.find(owner);
+  return own != owners_.end() && own->second > limit_;
+}
+
 void StateMemoryLimiter::Resize(const std::string& owner, size_t before, size_t after) {
   if (before == after) return;
   const MutexLock lock(mutex_);

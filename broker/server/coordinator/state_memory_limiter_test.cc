@@ -25,7 +25,10 @@ TEST(StateMemoryLimiterTest, LoadedStateBeyondTheLimitLocksOutOnlyItsOwner) {
   EXPECT_TRUE(budget.Admit("a", 0));
   EXPECT_FALSE(budget.Admit("a", 1));
   EXPECT_TRUE(budget.Admit("b", 250));
+  EXPECT_TRUE(budget.ExceedsLimit("a"));
+  EXPECT_FALSE(budget.ExceedsLimit("b"));
   budget.SetLimit(10'002);
+  EXPECT_FALSE(budget.ExceedsLimit("a"));
   EXPECT_TRUE(budget.Admit("a", 1));
   EXPECT_FALSE(budget.Admit("a", 2));
 }

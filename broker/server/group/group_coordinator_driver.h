@@ -49,6 +49,7 @@ class GroupCoordinatorDriver final : public CoordinatorDriver {
   const group::TopicView& topics() const { return coordinator_.topics(); }
   absl::Status CheckServing() const { return coordinator_.CheckServing(); }
   GroupSizeEstimator SizeOfGroup(const std::string& name) const;
+  std::string OwnerOf(const std::string& name) const { return tracker().OwnerOf(name); }
 
   // Returns a handle for calling the coordinator. `Part` is the GroupCoordinator, one of its parts,
   // the ClassicCoordinator or the ConsumerHeartbeatAdapter.
@@ -68,7 +69,7 @@ class GroupCoordinatorDriver final : public CoordinatorDriver {
   void Verify(group::VerifyTransaction action);
   absl::Status Admit(group::GroupRecord& record, FeatureLevel level) const override {
     return group::AdmitRecord(record, level,
-                              [this](const std::string& name) { return tracker().OwnerOf(name); });
+                              [this](const std::string& name) { return OwnerOf(name); });
   }
   StateSize SizeOf(const std::string& name) const override { return SizeOfGroup(name).Measure(); }
   void ListKeys(StateMemoryTracker& tracker) override;

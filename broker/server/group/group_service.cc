@@ -118,15 +118,66 @@ class GroupService::MemberStream : public MessageHandler<v1::MemberMessage> {
  public:
   using Stream = TypedServerStream<v1::MemberMessage, v1::CoordinatorMessage>;
 
-  MemberStream(GroupService& service, group::StreamId id, std::unique_ptr<Stream> stream)
+  MemberStream(GroupService& service, group::StreamId id, std::unique_ptr<Stream> stream,
+               const FairBudget& budget)
       : service_(service),
         id_(id),
         stream_(std::move(stream)),
+        account_(budget, stream_->context()),
         topics_(service.replicas_.image(), stream_->context().guard) {}
 
   void Start() { stream_->Start(this); }
 
   void OnMessage(v1::MemberMessage message) override {
+    absl::StatusOr<FairBudget::Reservation> memory = FairBudget::Reservation();
+    if (service_.scheduler_.IsBusy()) memory = account_.Reserve(message.SpaceUsedLong() + 1024);
+    if (!memory.ok()) return End(memory.status());
+    RunInTurn([memory, message = std::move(message)](MemberStream& self) mutable {
+      self.Handle(message);
+    });
+  }
+
+  void OnAclsChanged() override {
+    if (!has_group_) return;
+    if (const absl::Status allowed = CheckGroup(group_); !allowed.ok()) End(allowed);
+  }
+
+  void OnHalfClose() override {
+    RunInTurn([](MemberStream& self) { self.Closed(); });
+  }
+
+  // Destroys this object, after the messages that still wait.
+  void OnClosed(absl::Status) override {
+    RunInTurn([](MemberStream& self) {
+      self.Closed();
+      self.service_.member_streams_.erase(group::StreamId(self.id_));
+    });
+  }
+
+  void Send(v1::CoordinatorMessage message) {
+    if (message.has_assignment()) topics_.Hide(*message.mutable_assignment());
+    if (!ended_) stream_->Send(message);
+  }
+  void End(const absl::Status& why) {
+    if (std::exchange(ended_, true)) return;
+    stream_->Finish(why);
+  }
+
+ private:
+  // Runs the events of the stream in their order. Ends the stream if one has waited too long.
+  template <class Event>
+  void RunInTurn(Event event) {
+    service_.scheduler_.Run(stream_->context(),
+                            [&streams = service_.member_streams_, id = id_,
+                             event = std::move(event)](const absl::Status& turn) mutable {
+                              const auto stream = streams.find(id);
+                              if (stream == streams.end()) return;
+                              if (!turn.ok()) stream->second->End(turn);
+                              event(*stream->second);
+                            });
+  }
+
+  void Handle(v1::MemberMessage& message) {
     if (ended_) return;
     if (!has_group_) group_ = message.group();
     absl::Status allowed = CheckGroup(group_);
@@ -152,29 +203,6 @@ class GroupService::MemberStream : public MessageHandler<v1::MemberMessage> {
     if (!allowed.ok()) End(allowed);
   }
 
-  void OnAclsChanged() override {
-    if (!has_group_) return;
-    if (const absl::Status allowed = CheckGroup(group_); !allowed.ok()) End(allowed);
-  }
-
-  void OnHalfClose() override { Closed(); }
-
-  // Destroys this object.
-  void OnClosed(absl::Status) override {
-    Closed();
-    service_.member_streams_.erase(id_);
-  }
-
-  void Send(v1::CoordinatorMessage message) {
-    if (message.has_assignment()) topics_.Hide(*message.mutable_assignment());
-    if (!ended_) stream_->Send(message);
-  }
-  void End(const absl::Status& why) {
-    if (std::exchange(ended_, true)) return;
-    stream_->Finish(why);
-  }
-
- private:
   absl::Status CheckGroup(const std::string& name) const {
     return stream_->context().guard->CheckItem(name);
   }
@@ -188,6 +216,8 @@ class GroupService::MemberStream : public MessageHandler<v1::MemberMessage> {
   GroupService& service_;
   const group::StreamId id_;
   const std::unique_ptr<Stream> stream_;
+  // Pays for the messages that wait for their turn.
+  RequestAccount account_;
   const GroupPermissions topics_;
   std::string group_;
   std::weak_ptr<GroupCoordinatorDriver> driver_;
@@ -351,8 +381,13 @@ absl::Status GroupService::StartCall(void (Part::*call)(group::RequestId, const 
                                      const Request& request, const std::string& user,
                                      ReplyHandler handler) {
   ASSIGN_OR_RETURN(GroupCoordinatorDriver* const driver, DriverOf(request.group()));
-  if constexpr (std::is_same_v<Request, v1::StoreShareProgressRequest>)
+  if constexpr (std::is_same_v<Request, v1::StoreShareProgressRequest>) {
+    const absl::Status room = memory_.AdmitShareRanges(driver->OwnerOf(request.group()), [&] {
+      return driver->SizeOfGroup(request.group()).AddsRanges(request);
+    });
+    RETURN_IF_ERROR(room);
     share_monitor_.BeforeStore(request);
+  }
   const auto start = [&](const StateMemoryTracker::Admission& admission) {
     const group::RequestId id = NewRequest([admission, handler = std::move(handler)](
                                                group::Reply reply) { handler(std::move(reply)); });
@@ -368,43 +403,52 @@ absl::Status GroupService::StartCall(void (Part::*call)(group::RequestId, const 
 }
 
 template <class Request, class Response, class Part>
+void GroupService::ServeCall(void (Part::*call)(group::RequestId, const Request&, group::Now),
+                             Request request, const RequestContext& context, bool is_for_users,
+                             Responder<Response> respond) {
+  if constexpr (requires { request.client_host(); }) {
+    request.set_client_id(ClientIdOf(context));
+    request.set_client_host(ClientHostOf(context));
+  }
+  if constexpr (requires { request.cluster_id(); }) {
+    if (absl::Status ours = peers_.CheckCluster(request.cluster_id()); !ours.ok())
+      return respond(ours);
+  }
+  auto screened = Screen<Response>(GroupPermissions(replicas_.image(), context.guard), request);
+  if (!screened.ok()) return respond(screened.status());
+  const auto answer = [respond, complete = screened->complete](absl::StatusOr<Response> response) {
+    if (response.ok() && complete) complete(*response);
+    Responder<Response>{respond}(std::move(response));
+  };
+  if (screened->denies_all) return answer(Response());
+  // In Kafka, a read of offsets does not create the topic. Its clients then call
+  // FindCoordinator, which does.
+  if (std::is_same_v<Request, v1::FetchOffsetsRequest> && context.is_kafka &&
+      coordinators_.topic().partitions() == 0)
+    return answer(MakeError(v1::NOT_COORDINATOR, "the cluster has no coordinators yet"));
+  if (absl::Status valid = CheckRequest(replicas_.image(), request); !valid.ok()) {
+    return respond(valid);
+  }
+  if constexpr (std::is_same_v<Request, v1::ResetShareOffsetsRequest>)
+    AddLeaderEpochs(replicas_.image(), request);
+  const absl::Status started = StartCall(call, request, is_for_users ? OwnerNameOf(context) : "",
+                                         HandlerFor<Response>(request.group(), answer));
+  if (!started.ok()) respond(started);
+}
+
+template <class Request, class Response, class Part>
 void GroupService::AddCall(MethodTable& table, const Method<Request, Response>& method,
                            void (Part::*call)(group::RequestId, const Request&, group::Now)) {
   const bool is_for_users = MethodRule(method.name).access().callers() == v1::AccessRule::USERS;
   table.Unary(
       method, executor_,
       [=, this](Request request, const RequestContext& context, Responder<Response> respond) {
-        if constexpr (requires { request.client_host(); }) {
-          request.set_client_id(ClientIdOf(context));
-          request.set_client_host(ClientHostOf(context));
-        }
-        if constexpr (requires { request.cluster_id(); }) {
-          if (absl::Status ours = peers_.CheckCluster(request.cluster_id()); !ours.ok())
-            return respond(ours);
-        }
-        auto screened =
-            Screen<Response>(GroupPermissions(replicas_.image(), context.guard), request);
-        if (!screened.ok()) return respond(screened.status());
-        const auto answer = [respond,
-                             complete = screened->complete](absl::StatusOr<Response> response) {
-          if (response.ok() && complete) complete(*response);
-          Responder<Response>{respond}(std::move(response));
-        };
-        if (screened->denies_all) return answer(Response());
-        // In Kafka, a read of offsets does not create the topic. Its clients then call
-        // FindCoordinator, which does.
-        if (std::is_same_v<Request, v1::FetchOffsetsRequest> && context.is_kafka &&
-            coordinators_.topic().partitions() == 0)
-          return answer(MakeError(v1::NOT_COORDINATOR, "the cluster has no coordinators yet"));
-        if (absl::Status valid = CheckRequest(replicas_.image(), request); !valid.ok()) {
-          return respond(valid);
-        }
-        if constexpr (std::is_same_v<Request, v1::ResetShareOffsetsRequest>)
-          AddLeaderEpochs(replicas_.image(), request);
-        const absl::Status started =
-            StartCall(call, request, is_for_users ? OwnerNameOf(context) : "",
-                      HandlerFor<Response>(request.group(), answer));
-        if (!started.ok()) respond(started);
+        if (!is_for_users) return ServeCall(call, std::move(request), context, false, respond);
+        scheduler_.Run(context,
+                       [=, this, request = std::move(request)](const absl::Status& turn) mutable {
+                         if (!turn.ok()) return respond(turn);
+                         ServeCall(call, std::move(request), context, true, respond);
+                       });
       });
 }
 
@@ -499,9 +543,10 @@ void GroupService::AddMethods(MethodTable& table) {
                 respond(coordinators_.topic().Find(request.group(), caller.listener));
               });
   table.Stream<v1::MemberMessage, v1::CoordinatorMessage>(
-      group_methods::kMember, executor_, [this](std::unique_ptr<MemberStream::Stream> stream) {
+      group_methods::kMember, executor_,
+      [this, budget = table.gate().request_memory()](std::unique_ptr<MemberStream::Stream> stream) {
         const group::StreamId id(++last_stream_);
-        auto member = std::make_unique<MemberStream>(*this, id, std::move(stream));
+        auto member = std::make_unique<MemberStream>(*this, id, std::move(stream), budget);
         MemberStream* raw = member.get();
         member_streams_.emplace(id, std::move(member));
         raw->Start();

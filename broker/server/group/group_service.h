@@ -13,6 +13,7 @@
 #include "absl/status/statusor.h"
 #include "broker/partition/replica_manager.h"
 #include "broker/server/coordinator/coordinator_set.h"
+#include "broker/server/group/group_call_scheduler.h"
 #include "broker/server/group/group_coordinator_driver.h"
 #include "broker/server/group/share_group_monitor.h"
 #include "common/base/executor/executor.h"
@@ -72,6 +73,10 @@ class GroupService {
   template <class Request, class Response, class Part>
   void AddCall(MethodTable& table, const Method<Request, Response>& method,
                void (Part::*call)(group::RequestId, const Request&, group::Now));
+  // Checks a request, and passes it to StartCall().
+  template <class Request, class Response, class Part>
+  void ServeCall(void (Part::*call)(group::RequestId, const Request&, group::Now), Request request,
+                 const RequestContext& context, bool is_for_users, Responder<Response> respond);
   // Passes a request to its coordinator. `user` is empty if a broker has sent it. After an error,
   // `handler` is not called.
   template <class Request, class Part>
@@ -95,6 +100,7 @@ class GroupService {
   Executor& executor_;
   CoordinatorSet<GroupCoordinatorDriver, group::GroupImage> coordinators_;
   ShareGroupMonitor share_monitor_;
+  GroupCallScheduler scheduler_{executor_};
   uint64_t last_driver_ = 0;
   uint64_t last_stream_ = 0;
   uint64_t last_request_ = 0;

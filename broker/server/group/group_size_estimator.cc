@@ -8,6 +8,9 @@
 #include "broker/group/classic/consumer_format.h"
 #include "broker/group/partition_protos.h"
 #include "broker/group/types.h"
+#include "broker/share/progress.h"
+#include "broker/share/progress_protos.h"
+#include "common/data/metadata/partition.h"
 
 namespace conclave::broker {
 namespace {
@@ -23,6 +26,8 @@ constexpr size_t kEntryBytes = 64;
 constexpr size_t kClassicCopies = kStateCopies + 1;
 // Metadata up to this size may replace any other, because some clients vary its length.
 constexpr size_t kFreeMetadataBytes = 64;
+// A partition of a share group may always have this many ranges of unfinished records.
+constexpr size_t kFreeRanges = 16;
 // RE2 keeps a cache for each pattern. The size of an instruction is set far too high on purpose.
 // That limits the time for matching each new topic.
 constexpr size_t kPatternBytes = 128 << 10;
@@ -282,6 +287,22 @@ StateSize GroupSizeEstimator::GrowthBy(const v1::ResetShareOffsetsRequest& reque
 StateSize GroupSizeEstimator::GrowthBy(const v1::ClaimShareProgressRequest& request) const {
   const auto id = group::LocatePartition(topics_, "", request.topic_id(), request.partition());
   return {.stored = exists_ && id.ok() && request.has_start() ? GrowthByProgress(*id) : 0};
+}
+
+bool GroupSizeEstimator::AddsRanges(const v1::StoreShareProgressRequest& request) const {
+  if (!stored_.share) return false;
+  for (const v1::StoreShareProgressRequest::Update& update : request.updates()) {
+    const auto stored = stored_.share->partitions.find(PartitionIdIn(update));
+    if (stored == stored_.share->partitions.end()) continue;
+    const share::Pages& pages = stored->second.progress().pages;
+    size_t ranges = stored->second.ranges();
+    for (const auto& [number, page] : share::UpdateFromProto(update.progress()).pages) {
+      const auto replaced = pages.find(number);
+      ranges = Excess(ranges + page.size(), replaced == pages.end() ? 0 : replaced->second.size());
+    }
+    if (ranges > std::max(stored->second.ranges(), kFreeRanges)) return true;
+  }
+  return false;
 }
 
 }  // namespace conclave::broker

@@ -43,8 +43,11 @@ class GroupSizeEstimator {
   StateSize GrowthBy(const v1::CopyOffsetsRequest& request) const;
   StateSize GrowthBy(const v1::ResetShareOffsetsRequest& request) const;
   StateSize GrowthBy(const v1::ClaimShareProgressRequest& request) const;
+  // Returns true if the request adds offset ranges to a partition, beyond the few that each
+  // partition may always have.
+  bool AddsRanges(const v1::StoreShareProgressRequest& request) const;
   // True for the request types that skip the memory check. They add no state, or finish work that
-  // must not be refused.
+  // has begun.
   template <class Request>
   static constexpr bool kNeedsNoRoom = std::is_same_v<Request, v1::ClassicHeartbeatRequest> ||
                                        std::is_same_v<Request, v1::LeaveGroupRequest> ||

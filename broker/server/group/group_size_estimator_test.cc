@@ -3,8 +3,11 @@
 #include <gtest/gtest.h>
 
 #include <string>
+#include <vector>
 
 #include "broker/group/new_partitions.h"
+#include "broker/share/progress.h"
+#include "broker/share/progress_protos.h"
 #include "conclave/internal/link_updates.pb.h"
 #include "conclave/internal/share_peer.pb.h"
 
@@ -59,6 +62,26 @@ TEST_F(GroupSizeEstimatorTest, TheTopicsOfAPatternCountForEachMember) {
   EXPECT_GE(size().Measure().active - before, 25'600u);
   group_.members["0"].target = {{topics_.Find("new")->id, PartitionIndex(0)}};
   EXPECT_EQ(group::CountNewPartitions(group_, topics_).matches, 0u);
+}
+
+TEST_F(GroupSizeEstimatorTest, OnlyMoreRangesThanBeforeCountAsAdded) {
+  const auto ranges = [](int count) {
+    std::vector<share::StoredRange> page;
+    for (int i = 0; i < count; ++i) page.push_back({.offsets = {Offset(2 * i), Offset(2 * i + 1)}});
+    return page;
+  };
+  const auto adds = [&](int count) {
+    v1::StoreShareProgressRequest store;
+    store.add_updates()->set_topic_id(topic_.ToBytes());
+    *store.mutable_updates(0)->mutable_progress()->add_pages() = share::ToProto(0, ranges(count));
+    return size().AddsRanges(store);
+  };
+  auto& stored = group_.share.emplace().partitions[{topic_, PartitionIndex(0)}];
+  EXPECT_FALSE(adds(16));
+  EXPECT_TRUE(adds(17));
+  stored.SetPage(0, 0, ranges(100));
+  EXPECT_FALSE(adds(100));
+  EXPECT_TRUE(adds(101));
 }
 
 TEST_F(GroupSizeEstimatorTest, CopiesAndClaimsGrowOnlyInNewPartitions) {
