@@ -10,6 +10,7 @@
 #include "common/base/bytes/crc32c.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
+#include "common/data/record/batch_filter.h"
 #include "common/data/record/record_check.h"
 #include "common/data/record/transaction_marker.h"
 
@@ -91,6 +92,16 @@ absl::Status CheckKind(const BatchHeader& header) {
                                header.base_sequence, "; both start at 0"));
   }
   return absl::OkStatus();
+}
+
+absl::StatusOr<RecordSummary> CheckRecordsForTopic(const Buffer& batch, const BatchHeader& header,
+                                                   const ProduceLimits& limits) {
+  if (!limits.requires_keys) return CheckRecords(batch, header, kMaxUnpackedBytes);
+  auto records = CheckRecords(batch, header, kMaxCompactedRecordBytes);
+  if (ErrorCodeOf(records.status()) != v1::MESSAGE_TOO_LARGE) return records;
+  return MakeError(v1::MESSAGE_TOO_LARGE, "topic \"", std::string(limits.topic),
+                   "\" is compacted, so a batch may have at most 32 MiB after decompression. Send "
+                   "smaller records or batches");
 }
 
 absl::Status CheckKeys(const RecordSummary& records, const BatchHeader& header,
@@ -227,7 +238,7 @@ absl::StatusOr<ProducedBatch> CheckProduced(const Buffer& batch, const ProduceLi
   ASSIGN_OR_RETURN(const auto header, CheckBatch(batch));
   RETURN_IF_ERROR(CheckCodec(header));
   RETURN_IF_ERROR(CheckKind(header));
-  ASSIGN_OR_RETURN(const auto records, CheckRecords(batch, header, kMaxUnpackedBytes));
+  ASSIGN_OR_RETURN(const auto records, CheckRecordsForTopic(batch, header, limits));
   RETURN_IF_ERROR(CheckKeys(records, header, limits));
   BatchHeader stored = header;
   stored.attributes &= kCodecAttributes | kTransactionalAttribute;

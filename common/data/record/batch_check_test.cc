@@ -248,6 +248,18 @@ TEST(BatchCheckTest, LogAppendTimeReplacesEveryTimestamp) {
   }
 }
 
+TEST(BatchCheckTest, ACompactedTopicRefusesABatchThatCompactionMightNotRewrite) {
+  const std::string value(32 << 20, 'x');
+  BatchBuilder builder(Compression::kZstd);
+  builder.Add({Offset(), kNow, "key", value, {}});
+  const Buffer batch = *builder.Finish();
+  ProduceLimits limits = Limits();
+  limits.max_batch_bytes = 1 << 20;
+  EXPECT_EQ(CheckProduced(batch, limits).status(), absl::OkStatus());
+  limits.requires_keys = true;
+  EXPECT_EQ(ErrorCodeOf(CheckProduced(batch, limits).status()), v1::MESSAGE_TOO_LARGE);
+}
+
 TEST(BatchCheckTest, ACompactedTopicNamesTheRecordWithoutAKey) {
   ProduceLimits limits = Limits();
   limits.requires_keys = true;

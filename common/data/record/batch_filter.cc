@@ -16,7 +16,7 @@ namespace {
 
 constexpr uint16_t kCodecBits = 0x07;
 // The greatest value of max.message.bytes. A larger batch might not fit into a message.
-constexpr size_t kMaxBatchBytes = size_t{32} << 20;
+constexpr size_t kMaxBatchBytes = kBatchHeaderBytes + kMaxCompactedRecordBytes;
 
 constexpr size_t kLargeBytes = size_t{8} << 20;
 
@@ -87,13 +87,13 @@ absl::StatusOr<std::optional<Buffer>> FilterBatch(
   status =
       Compress(*header.compression(), std::string_view(kept).substr(kBatchHeaderBytes), packed);
   if (!status.ok()) return status;
-  if (packed.size() > kMaxBatchBytes) {
-    return MakeError(v1::MESSAGE_TOO_LARGE, "the batch at offset ", header.base_offset.value(),
-                     " would grow from ", batch.size(), " to ", packed.size(),
-                     " bytes, because its producer compressed it better than the broker can. "
-                     "Send the latest values of its keys again, in smaller batches");
-  }
-  return FinishBatch(header, std::move(packed));
+  if (packed.size() <= kMaxBatchBytes) return FinishBatch(header, std::move(packed));
+  header.attributes &= static_cast<uint16_t>(~kCodecBits);
+  if (kept.size() <= kMaxBatchBytes) return FinishBatch(header, std::move(kept));
+  return MakeError(v1::MESSAGE_TOO_LARGE, "the batch at offset ", header.base_offset.value(),
+                   " would grow from ", batch.size(), " to ", packed.size(),
+                   " bytes, because its producer compressed it better than the broker can. "
+                   "Send the latest values of its keys again, in smaller batches");
 }
 
 absl::StatusOr<Buffer> RecompressBatch(const Buffer& batch, Compression codec,

@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_COMMON_DATA_RECORD_BATCH_FILTER_H_
 #define CONCLAVE_COMMON_DATA_RECORD_BATCH_FILTER_H_
 
+#include <cstddef>
 #include <functional>
 #include <optional>
 
@@ -17,13 +18,17 @@
 // callbacks without headers. Callbacks must not call these functions.
 namespace conclave {
 
+// The records of a batch in a compacted topic may have this many bytes after decompression. Any
+// part of them then fits the greatest value of max.message.bytes, however well it compresses.
+inline constexpr size_t kMaxCompactedRecordBytes = (size_t{32} << 20) - kBatchHeaderBytes;
+
 // Calls `visit` with each record of a batch. Returns the errors of BatchReader.
 absl::Status VisitRecords(const Buffer& batch, const std::function<void(const RecordView&)>& visit);
 
 // Returns `batch` with only the records for which `keep` returns true; nullopt if it keeps all. The
-// result has the same offset range, leader epoch, producer and codec, but an empty batch is never
-// compressed. Returns the errors of BatchReader, and MESSAGE_TOO_LARGE if the records that stay
-// exceed 32 MiB after they are compressed again.
+// result has the same offset range, leader epoch, producer and codec. It is not compressed if it is
+// empty, or would be too large that way. Returns the errors of BatchReader, and MESSAGE_TOO_LARGE
+// if the records that stay exceed kMaxCompactedRecordBytes, both with and without compression.
 absl::StatusOr<std::optional<Buffer>> FilterBatch(
     const Buffer& batch, const std::function<bool(const RecordView&)>& keep);
 
