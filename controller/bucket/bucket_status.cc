@@ -70,6 +70,16 @@ std::optional<v1::HealthFinding> FindOldCut(const v1::CutReport& cut) {
   return finding;
 }
 
+v1::HealthFinding OmittedGroupsFinding(const v1::CutReport& cut) {
+  return BucketFinding(
+      v1::HEALTH_PROBLEM_BUCKET_BEHIND,
+      absl::StrCat("The backup lacks the offsets of the ", cut.omitted_groups(),
+                   " largest groups. After a restore, they would start at their first records."),
+      "The offsets of all groups together are too large for a consistent cut.",
+      "Find unused groups with 'conclave group list', and remove them with 'conclave group "
+      "delete'.");
+}
+
 std::optional<v1::HealthFinding> FindProblemOfBroker(BrokerId id, const v1::BucketReport& report) {
   std::string cause;
   int loading = 0;
@@ -95,6 +105,7 @@ std::optional<v1::HealthFinding> FindProblemOfBroker(BrokerId id, const v1::Buck
     return BucketFinding(v1::HEALTH_PROBLEM_BUCKET_BEHIND, broker + unserved,
                          "It is loading them from the bucket.", "Wait until it has finished.");
   }
+  if (report.cut().omitted_groups() > 0) return OmittedGroupsFinding(report.cut());
   if (lag_ms == 0) return FindOldCut(report.cut());
   v1::HealthFinding finding = BucketFinding(
       v1::HEALTH_PROBLEM_BUCKET_BEHIND,

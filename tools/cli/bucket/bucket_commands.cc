@@ -78,6 +78,16 @@ absl::Status CheckComplete(AdminSession& session) {
                    "'conclave bucket status'");
 }
 
+absl::Status CheckAllGroupsAreInBackup(AdminSession& session) {
+  ASSIGN_OR_RETURN(const auto status,
+                   session.Call(&client::AdminClient::GetBucket, v1::GetBucketRequest()));
+  if (status.cut().omitted_groups() == 0) return absl::OkStatus();
+  return MakeError(v1::POLICY_VIOLATION, "the backup has no room for the offsets of the ",
+                   status.cut().omitted_groups(),
+                   " largest groups. Remove unused groups with 'conclave group delete', and run "
+                   "'conclave bucket flush'");
+}
+
 // Returns lines that name the topics without a backup. Otherwise a user could take a successful
 // 'flush' or 'verify' for a backup of all topics.
 std::string AskForTopicsWithoutBackup(AdminSession& session) {
@@ -93,6 +103,7 @@ int FlushBucket(const Globals& globals) {
     if (result.ok())
       result = RepeatUntilOk(Duration::Seconds(globals.timeout_seconds),
                              [&session] { return CheckComplete(session); });
+    if (result.ok()) result = CheckAllGroupsAreInBackup(session);
     if (!result.ok()) return Report(result);
     return PrintResult(globals, {{"flushed", true}},
                        "The bucket has the metadata, and the committed records of all tiered and "
@@ -154,6 +165,10 @@ int VerifyBucket(const Globals& globals, bool repairs) {
     if (!all.ok()) return Report(all.status());
     const uint64_t bytes = all->bytes();
     const auto& problems = all->problems();
+    if (problems.empty()) {
+      if (const absl::Status has_all = CheckAllGroupsAreInBackup(session); !has_all.ok())
+        return Report(has_all);
+    }
     std::string text = absl::StrCat(SizeText(bytes), " of records are correct.\n",
                                     AskForTopicsWithoutBackup(session));
     Json listed = Json::Array();
