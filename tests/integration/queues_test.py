@@ -123,6 +123,25 @@ class QueuesTest(unittest.TestCase):
         self.assertIn(self.dead, self.must("apply", "/dev/stdin", stdin=exported))
         wait_until(lambda: self.must("export", "--only", "group") == exported, "the settings are back")
 
+    def test_the_deletion_of_a_queue_can_be_undone(self):
+        self.must("queue", "create", self.name)
+        self.must("produce", self.name, stdin="a\nb\nc\n")
+        self.assertEqual(self.consume("--count", 2, "--prefetch", 10).stdout, "a\nb\n")
+        self.expect(waiting=1, locked=0)
+        [undo] = self.cluster.json("queue", "delete", self.name, "--allow-deletion")["undo"]
+        for topic in (self.name, self.dead):
+            self.must("topic", "undelete", topic)
+        wait_until(lambda: self.cluster.cli(*undo.split()[1:]).returncode == 0, "the offsets are back")
+        self.must("queue", "create", self.name)
+        self.assertEqual(self.consume("--count", 1).stdout, "c\n")
+
+    def test_the_undo_of_a_reset_keeps_the_leader_epoch(self):
+        self.create("ab")
+        self.assertEqual(self.consume("--count", 1, "--prefetch", 10).stdout, "a\n")
+        self.expect(waiting=1, locked=0)
+        [undo] = self.cluster.json("offsets", "set", self.name, self.name, "--to", 0)["undo"]
+        self.assertRegex(undo, r" --to 0:1@\d+$")
+
     def test_the_jobs_in_a_topic_that_was_created_again_do_not_count_as_none(self):
         self.must("queue", "create", self.name)
         self.must("topic", "delete", self.name)

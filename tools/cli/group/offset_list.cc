@@ -38,8 +38,21 @@ std::optional<OffsetList> ParseOffsetList(std::string_view text) {
   return list;
 }
 
+OffsetList OffsetsOfTopic(const v1::GroupDescription& group, const std::string& topic) {
+  OffsetList list;
+  for (const v1::CommittedOffset& offset : group.offsets()) {
+    if (offset.topic() != topic || !offset.has_offset()) continue;
+    ListedOffset& listed = list[PartitionIndex(offset.partition())];
+    listed.offset = Offset(offset.offset());
+    if (offset.has_leader_epoch() && offset.leader_epoch() >= 0)
+      listed.epoch = LeaderEpoch(offset.leader_epoch());
+  }
+  return list;
+}
+
 std::vector<std::string> UndoCommands(const std::string& group, const std::string& topic,
-                                      const OffsetList& before, const OffsetList& changed) {
+                                      const OffsetList& before, const OffsetList& changed,
+                                      bool creates_share_group) {
   std::string restored;
   std::string removed;
   for (const auto& [partition, offset] : changed) {
@@ -61,7 +74,8 @@ std::vector<std::string> UndoCommands(const std::string& group, const std::strin
                         has_dash ? options + " -- " + names : " " + names + options);
   };
   std::vector<std::string> commands;
-  if (!restored.empty()) commands.push_back(command("set", restored));
+  if (!restored.empty())
+    commands.push_back(command("set", restored + (creates_share_group ? " --share" : "")));
   if (!removed.empty()) commands.push_back(command("delete", removed));
   return commands;
 }

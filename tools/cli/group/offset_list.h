@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "common/base/types/ids.h"
+#include "conclave/v1/group.pb.h"
 
 namespace conclave::tools {
 
@@ -24,10 +25,15 @@ using OffsetList = std::map<PartitionIndex, ListedOffset>;
 // form, for a negative number, and for a partition that occurs twice.
 std::optional<OffsetList> ParseOffsetList(std::string_view text);
 
+// Returns the offsets that a group has for `topic`. For a share group, these are its start offsets.
+OffsetList OffsetsOfTopic(const v1::GroupDescription& group, const std::string& topic);
+
 // Returns the commands that undo a change of the `changed` partitions. `before` has the
-// offsets that the group had committed for the topic.
+// offsets that the group had committed for the topic. With `creates_share_group`, the commands also
+// work after the deletion of a share group.
 std::vector<std::string> UndoCommands(const std::string& group, const std::string& topic,
-                                      const OffsetList& before, const OffsetList& changed);
+                                      const OffsetList& before, const OffsetList& changed,
+                                      bool creates_share_group = false);
 
 }  // namespace conclave::tools
 

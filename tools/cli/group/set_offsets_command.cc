@@ -89,21 +89,14 @@ absl::StatusOr<GroupNow> FindGroup(AdminSession& session, const SetOffsetsArgume
   }
   if (!group.ok()) return group.status();
   now.members = group->members_size();
-  if (now.is_share || group->type() == kShareGroupType) {
-    now.is_share = true;
-    ASSIGN_OR_RETURN(const auto progress, session.DescribeShareOffsets(arguments.group));
-    for (const v1::SharePartitionDescription& each : progress.partitions()) {
-      if (each.topic() == arguments.topic && each.has_start_offset())
-        now.committed[PartitionIndex(each.partition())] = {Offset(each.start_offset())};
-    }
-    return now;
-  }
-  for (const v1::CommittedOffset& offset : group->offsets()) {
-    if (offset.topic() != arguments.topic || !offset.has_offset()) continue;
-    ListedOffset& committed = now.committed[PartitionIndex(offset.partition())];
-    committed.offset = Offset(offset.offset());
-    if (offset.has_leader_epoch() && offset.leader_epoch() >= 0)
-      committed.epoch = LeaderEpoch(offset.leader_epoch());
+  now.committed = OffsetsOfTopic(*group, arguments.topic);
+  now.is_share |= group->type() == kShareGroupType;
+  if (!now.is_share) return now;
+  // A share group also has a start offset in a new partition that no member has read yet.
+  ASSIGN_OR_RETURN(const auto progress, session.DescribeShareOffsets(arguments.group));
+  for (const v1::SharePartitionDescription& each : progress.partitions()) {
+    if (each.topic() == arguments.topic && each.has_start_offset())
+      now.committed[PartitionIndex(each.partition())].offset = Offset(each.start_offset());
   }
   return now;
 }

@@ -4,9 +4,12 @@
 #include <memory>
 #include <set>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "absl/strings/str_join.h"
 #include "common/base/bytes/printable.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
@@ -15,6 +18,7 @@
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/base/option_checks.h"
+#include "tools/cli/group/offset_list.h"
 #include "tools/cli/queue/commands.h"
 #include "tools/cli/queue/queue_settings.h"
 #include "tools/cli/queue/queue_state.h"
@@ -61,7 +65,7 @@ absl::StatusOr<TopicChoice> ChooseTopics(AdminSession& session, const QueueState
   return topics;
 }
 
-// Nobody can undelete the progress of a queue, so the command checks its topics first.
+// The command checks the topics first, so that a refusal changes nothing.
 absl::Status CheckNotProtected(AdminSession& session, const std::string& topic) {
   v1::DescribeTopicsRequest request;
   request.add_names(topic);
@@ -78,9 +82,9 @@ absl::Status CheckNotProtected(AdminSession& session, const std::string& topic) 
   return absl::OkStatus();
 }
 
-absl::StatusOr<TopicChoice> DeleteQueueGroup(AdminSession& session, const std::string& name,
+absl::StatusOr<TopicChoice> DeleteQueueGroup(AdminSession& session, const QueueState& queue,
                                              bool allow_deletion) {
-  ASSIGN_OR_RETURN(const QueueState queue, QueueState::Load(session, name));
+  const std::string& name = queue.group.group();
   RETURN_IF_ERROR(queue.settings.status());
   if (!allow_deletion && (queue.progress.lag() != 0 || queue.progress.is_partial())) {
     return MakeError(v1::NON_EMPTY_GROUP, "queue ", Printable(name),
@@ -116,15 +120,28 @@ absl::Status DeleteQueueTopic(const Globals& globals, AdminSession& session,
   return StatusFromError(response.topics(0).error());
 }
 
+// Returns the commands that give the deleted group its start offsets again.
+std::vector<std::string> CommandsToRestore(const v1::GroupDescription& group,
+                                           const TopicChoice& topics) {
+  std::vector<std::string> commands;
+  for (const auto& [topic, deletes] : topics) {
+    const OffsetList before = OffsetsOfTopic(group, topic);
+    OffsetList deleted = before;
+    for (auto& [partition, offset] : deleted) offset = {Offset(-1)};
+    for (std::string& command :
+         UndoCommands(group.group(), topic, before, deleted, /*creates_share_group=*/true))
+      commands.push_back(std::move(command));
+  }
+  return commands;
+}
+
 int DeleteQueue(const Globals& globals, AdminSession& session, const std::string& name,
                 bool allow_deletion) {
-  const auto topics = DeleteQueueGroup(session, name, allow_deletion);
+  const auto queue = QueueState::Load(session, name);
+  if (!queue.ok()) return Report(queue.status());
+  const auto topics = DeleteQueueGroup(session, *queue, allow_deletion);
   if (!topics.ok()) return Report(topics.status());
-  if (!globals.json()) {
-    std::cout << "deleted queue " << Printable(name)
-              << "; a new queue on its topic, also after an undelete, runs all jobs again"
-              << std::endl;
-  }
+  if (!globals.json()) std::cout << "deleted queue " << Printable(name) << std::endl;
   int exit_code = kDone;
   Json results = Json::Array();
   for (const auto& [topic, deletes] : *topics) {
@@ -137,7 +154,16 @@ int DeleteQueue(const Globals& globals, AdminSession& session, const std::string
       std::cout << (is_deleted ? "deleted topic " : "kept topic ") << topic
                 << (is_deleted ? "" : "; 'conclave topic delete' deletes it") << std::endl;
   }
-  if (globals.json()) PrintJson({{"queue", name}, {"topics", results}});
+  const std::vector<std::string> commands = CommandsToRestore(queue->group, *topics);
+  if (globals.json()) {
+    Json undo = Json::Array();
+    for (const std::string& command : commands) undo.Add(command);
+    PrintJson({{"queue", name}, {"topics", results}, {"undo", undo}});
+  } else if (!commands.empty()) {
+    std::cerr << "A new queue on the same topic would run all jobs again. To take the deletion "
+                 "back, undelete the topics, and run this before 'conclave queue create':\n  "
+              << absl::StrJoin(commands, "\n  ") << std::endl;
+  }
   return exit_code;
 }
 
@@ -154,8 +180,7 @@ void AddQueueDeleteCommand(Command& queue, const Globals& globals, Run& run) {
       ->Suggest(Suggestion::kGroups);
   command->AddFlag("--allow-deletion", *allows,
                    "Also delete the topics NAME and NAME-dead with all jobs and dead letters, "
-                   "unless another group that you may describe uses them. An undelete of the "
-                   "topics does not bring back which jobs were done");
+                   "unless another group that you may describe uses them");
   command->OnParsed([&globals, &run, name, allows] {
     run = [&globals, name, allows] {
       return WithSession(globals, [&](AdminSession& session) {
