@@ -70,14 +70,17 @@ std::optional<v1::HealthFinding> FindOldCut(const v1::CutReport& cut) {
   return finding;
 }
 
+// This is only a warning, because a restore waits until all other findings have ended.
 v1::HealthFinding OmittedGroupsFinding(const v1::CutReport& cut) {
-  return BucketFinding(
+  v1::HealthFinding finding = BucketFinding(
       v1::HEALTH_PROBLEM_BUCKET_BEHIND,
       absl::StrCat("The backup lacks the offsets of the ", cut.omitted_groups(),
                    " largest groups. After a restore, they would start at their first records."),
       "The offsets of all groups together are too large for a consistent cut.",
       "Find unused groups with 'conclave group list', and remove them with 'conclave group "
       "delete'.");
+  finding.set_is_warning(true);
+  return finding;
 }
 
 std::optional<v1::HealthFinding> FindProblemOfBroker(BrokerId id, const v1::BucketReport& report) {

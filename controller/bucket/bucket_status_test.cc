@@ -14,7 +14,7 @@
 namespace conclave::controller {
 namespace {
 
-TEST(FindBucketProblemsTest, ABackupWithoutSomeGroupsIsNotHealthy) {
+TEST(FindBucketProblemsTest, WarnsOfABackupWithoutSomeGroups) {
   metadata_testing::BatchOf cluster, with_bucket;
   cluster.Cluster(ClusterId::FromRandom(1, 2));
   v1::FeatureLevelRecord& level = *cluster.Add().mutable_feature_level();
@@ -34,7 +34,7 @@ TEST(FindBucketProblemsTest, ABackupWithoutSomeGroupsIsNotHealthy) {
   answers.at(BrokerId(1))->mutable_bucket()->mutable_cut()->set_omitted_groups(3);
   const auto findings = FindBucketProblems(image, answers);
   ASSERT_EQ(findings.size(), 1u);
-  EXPECT_FALSE(findings[0].is_warning());
+  EXPECT_TRUE(findings[0].is_warning());
   EXPECT_THAT(findings[0].what(), testing::HasSubstr("3 largest groups"));
 }
 
