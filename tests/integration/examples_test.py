@@ -150,7 +150,7 @@ class ExamplesTest(unittest.TestCase):
         # The whole program, with its main(), comes from a shared library.
         must_run("g++", "-std=c++20", "-shared", "-fPIC", runfile(f"{PROJECT}/greet.cc"), "-o", program + ".so",
                  *flags, *flags_of_current_grpc(), timeout=280)
-        must_run("g++", program + ".so", "-o", program)
+        must_run("g++", program + ".so", "-o", program, *flags_of_current_grpc())
         self.assertIn("stored at offset 2", must_run(program, self.broker, "greetings"))
 
     def check_cmake_version(self, prefix):

@@ -15,7 +15,7 @@ namespace {
 std::vector<std::string> AllMethods() {
   using google::protobuf::DescriptorPool;
   std::vector<std::string> files;
-  DescriptorPool::internal_generated_database()->FindAllFileNames(&files);
+  EXPECT_TRUE(DescriptorPool::internal_generated_database()->FindAllFileNames(&files));
   std::vector<std::string> methods;
   for (const std::string& name : files) {
     const auto* file = DescriptorPool::generated_pool()->FindFileByName(name);
