@@ -99,7 +99,9 @@ class DirectoriesTest(unittest.TestCase):
             restart_with(', "data-2"]', "] # removed")
             cluster.must("topic", "elect-leader", "last", "--partition", partition, "--unclean")
             cluster.must("topic", "reassign", "last", "--partition", partition, "--to", 2)
-            wait_until(lambda: cluster.json("broker", "describe", 1)["replicas"] == 1, "the replica has moved")
+            # After an unclean election, the broker also keeps the new, empty log when the replica has moved.
+            [empty] = wait_until(lambda: cluster.json("broker", "list-stray")["logs"], "the replica has moved")
+            cluster.must("broker", "delete-stray", 1, empty["path"])
             restart_with("] # removed", ', "data-2"]')
             wait_until(lambda: self.logs_in(second, "last") == [], "the log is moved away")
             self.assertEqual(len(os.listdir(os.path.join(second, "stray"))), 1)
