@@ -32,7 +32,7 @@ void AddStartOffsets(const ShareGroup& group, const TopicView& topics, Summary& 
     if (topics.Find(id.topic) == nullptr) continue;
     v1::CommittedOffset& offset = *out.add_offsets() = OffsetToProto(topics, id, nullptr);
     offset.set_offset(stored.progress().start_offset().value());
-    // After a reset to this offset and epoch, the group still notices a truncation of the log.
+    // The undo of a reset restores this leader epoch, so that the group can detect log truncation.
     offset.set_leader_epoch(stored.progress().end.epoch.value());
   }
 }

@@ -36,7 +36,7 @@ class StateMemoryLimiter {
   // Returns true if the owner may add `bytes` of state. Adding 0 bytes is always allowed. Reserves
   // nothing.
   bool Admit(const std::string& owner, size_t bytes);
-  // Returns true if the owner alone has more than the whole limit, and so at least twice its share.
+  // Returns true if the state of this one owner is larger than the limit for all owners together.
   bool ExceedsLimit(const std::string& owner) const;
   // Reports that a part of the owner's state has changed its size.
   void Resize(const std::string& owner, size_t before, size_t after);

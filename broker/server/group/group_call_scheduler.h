@@ -28,7 +28,8 @@ class GroupCallScheduler {
   explicit GroupCallScheduler(Executor& executor)
       : executor_(executor), queue_(std::make_shared<RequestQueue>(executor)) {}
 
-  // Returns true if the next call must wait. Its caller must then limit the call's memory.
+  // Returns true if Run() would queue a call. The queue has no size limit, so the caller must then
+  // reserve the request's memory in a budget.
   bool IsBusy() const { return waiting_ > 0 || used_ >= kTimeSlice; }
   // Runs `call` once: now, or in a later task if IsBusy().
   void Run(const RequestContext& client, Call call);
@@ -39,7 +40,7 @@ class GroupCallScheduler {
   Executor& executor_;
   const std::shared_ptr<RequestQueue> queue_;
   int waiting_ = 0;
-  // The time that calls have used since the last one that waited.
+  // The total running time of calls. It starts again at zero when a call leaves the queue.
   Duration used_;
 };
 

@@ -146,7 +146,7 @@ class GroupService::MemberStream : public MessageHandler<v1::MemberMessage> {
     RunInTurn([](MemberStream& self) { self.Closed(); });
   }
 
-  // Destroys this object, after the messages that still wait.
+  // Destroys this object after the coordinator has handled the stream's queued messages.
   void OnClosed(absl::Status) override {
     RunInTurn([](MemberStream& self) {
       self.Closed();
@@ -164,7 +164,8 @@ class GroupService::MemberStream : public MessageHandler<v1::MemberMessage> {
   }
 
  private:
-  // Runs the events of the stream in their order. Ends the stream if one has waited too long.
+  // Passes a message or the end of the stream to the scheduler, which keeps their order. Ends the
+  // stream with an error if the event has waited too long in the scheduler's queue.
   template <class Event>
   void RunInTurn(Event event) {
     service_.scheduler_.Run(stream_->context(),
@@ -216,7 +217,7 @@ class GroupService::MemberStream : public MessageHandler<v1::MemberMessage> {
   GroupService& service_;
   const group::StreamId id_;
   const std::unique_ptr<Stream> stream_;
-  // Pays for the messages that wait for their turn.
+  // Reserves the memory of queued messages in the client's share of request.memory.bytes.
   RequestAccount account_;
   const GroupPermissions topics_;
   std::string group_;

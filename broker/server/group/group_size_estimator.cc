@@ -26,7 +26,8 @@ constexpr size_t kEntryBytes = 64;
 constexpr size_t kClassicCopies = kStateCopies + 1;
 // Metadata up to this size may replace any other, because some clients vary its length.
 constexpr size_t kFreeMetadataBytes = 64;
-// A partition of a share group may always have this many ranges of unfinished records.
+// A share group may store this many ranges of unfinished records for each partition, even if its
+// owner has exceeded the memory limit.
 constexpr size_t kFreeRanges = 16;
 // RE2 keeps a cache for each pattern. The size of an instruction is set far too high on purpose.
 // That limits the time for matching each new topic.

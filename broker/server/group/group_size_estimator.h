@@ -43,8 +43,8 @@ class GroupSizeEstimator {
   StateSize GrowthBy(const v1::CopyOffsetsRequest& request) const;
   StateSize GrowthBy(const v1::ResetShareOffsetsRequest& request) const;
   StateSize GrowthBy(const v1::ClaimShareProgressRequest& request) const;
-  // Returns true if the request adds offset ranges to a partition, beyond the few that each
-  // partition may always have.
+  // Returns true if the request increases the number of stored ranges of unfinished records in a
+  // partition, and that number is then greater than 16.
   bool AddsRanges(const v1::StoreShareProgressRequest& request) const;
   // True for the request types that skip the memory check. They add no state, or finish work that
   // has begun.

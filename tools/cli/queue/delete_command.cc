@@ -120,7 +120,7 @@ absl::Status DeleteQueueTopic(const Globals& globals, AdminSession& session,
   return StatusFromError(response.topics(0).error());
 }
 
-// Returns the commands that give the deleted group its start offsets again.
+// Returns the 'conclave offsets set' commands that restore the start offsets of a deleted queue.
 std::vector<std::string> CommandsToRestore(const v1::GroupDescription& group,
                                            const TopicChoice& topics) {
   std::vector<std::string> commands;
