@@ -4,6 +4,7 @@ namespace conclave::broker {
 
 void AdvertisedAddresses::Update(const MetadataImage& image) {
   feature_level_ = image.feature_level();
+  metadata_index_ = image.position().index;
   const MutexLock lock(mutex_);
   if (brokers_ != image.brokers()) brokers_ = image.brokers();
 }

@@ -17,8 +17,9 @@
 
 namespace conclave::broker {
 
-// The addresses that all brokers advertise on their listeners, and the feature level. It is a copy
-// of a part of the metadata, for code that runs on any executor. Thread-safe.
+// The addresses that all brokers advertise on their listeners, the feature level, and the index of
+// the last metadata change. It is a copy of a part of the metadata, for code that runs on any
+// executor. Thread-safe.
 class AdvertisedAddresses {
  public:
   struct Address {
@@ -38,11 +39,13 @@ class AdvertisedAddresses {
   void Rewrite(v1::NodeHint& hint, std::string_view listener) const;
 
   FeatureLevel feature_level() const { return feature_level_; }
+  LogIndex metadata_index() const { return metadata_index_; }
 
  private:
   mutable Mutex mutex_;
   std::map<BrokerId, Broker> brokers_ ABSL_GUARDED_BY(mutex_);
   std::atomic<FeatureLevel> feature_level_ = kFirstLevel;
+  std::atomic<LogIndex> metadata_index_ = LogIndex(0);
 };
 
 }  // namespace conclave::broker

@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 
+#include "broker/kafka/exchange/ready_partition_cache.h"
 #include "broker/listener/advertised_addresses.h"
 #include "common/base/executor/executor.h"
 #include "common/base/types/ids.h"
@@ -41,6 +42,7 @@ struct Environment {
   int transaction_version = 2;
   // The number of connections that have fetched. They share the memory for responses.
   size_t fetching_connections = 0;
+  ReadyPartitionCache ready_partitions = {};
   // Logs a warning about a client. The number of such lines is limited.
   std::function<void(const std::string&)> warn = [](const std::string&) {};
 };

@@ -8,8 +8,8 @@
 namespace conclave::kafka {
 
 // Waits briefly until this broker serves those partitions of `request` to which the connection has
-// not produced before. Later requests wait, too. If there are no such partitions, the future is
-// ready at once.
+// not produced before. Later requests wait, too. The future is ready at once if there are no such
+// partitions, or if other connections have found them ready.
 //
 // Clients learn the leader of a new topic before that broker has created the log. Without this
 // wait, the first batches would be refused, the next ones stored, and the first ones stored after

@@ -75,6 +75,23 @@ TEST_F(KafkaProduceTest, TheFirstBatchesOfANewPartitionWaitForItsLogInTheirOrder
   EXPECT_EQ(ParseBatchHeader(received_->at(0).payloads.at(0), 0)->base_sequence, 0);
 }
 
+TEST_F(KafkaProduceTest, NewConnectionsDoNotAskForAReadyPartitionUntilTheMetadataChanges) {
+  Send(Connect(), 9, BatchWithSequence(0));
+  // From now on, a connection that asks for the partition has to wait.
+  probe_result_ = v1::LEADER_NOT_AVAILABLE;
+  Send(Connect(), 9, BatchWithSequence(1));
+  EXPECT_EQ(received_->size(), 2u);
+
+  metadata_testing::BatchOf batch;
+  batch.Cluster(ClusterId::FromRandom(1, 1));
+  MetadataImage image;
+  ASSERT_TRUE(image.Apply({LogIndex(1), Term(1)}, batch.batch()).ok());
+  addresses_.Update(image);
+  Send(Connect(), 9, BatchWithSequence(2));
+  Send(Connect(), 9, BatchWithSequence(3));
+  EXPECT_EQ(received_->size(), 2u);
+}
+
 TEST_F(KafkaProduceTest, ASecondBatchCannotOvertakeARefusedFirstOne) {
   Result(9, BatchWithSequence(0));
   Result(9, BatchWithSequence(1));
