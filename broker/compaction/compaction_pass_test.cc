@@ -68,8 +68,9 @@ class CompactionPassTest : public testing::Test {
   absl::Status Compact(WallTime now = kNow, Offset committed = Offset(INT64_MAX)) {
     int steps = 0;
     RETURN_IF_ERROR(log_->MaintainNow());
+    const auto is_committed = [=](Offset end) { return end <= committed; };
     while (const auto plan = PlanCompaction(log_->ClosedSegments(committed, now),
-                                            log_->compaction(), compaction_, committed, now)) {
+                                            log_->compaction(), compaction_, is_committed, now)) {
       CompactionPass pass(*log_, *plan, committed, key_bytes_);
       RETURN_IF_ERROR(MakeChanges(pass, now));
       while (!pass.has_ended()) {

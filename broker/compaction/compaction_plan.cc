@@ -37,15 +37,25 @@ std::optional<Offset> DueDirtyEnd(std::span<const log::ClosedSegment> segments,
 
 }  // namespace
 
+Offset TombstonesExpiredBelow(const log::CompactionState& state, const CompactionConfig& config,
+                              WallTime now) {
+  Offset expired;
+  for (const log::TombstoneRange& range : state.tombstones) {
+    if (!HasAge(range.compacted_at, config.delete_retention, now)) return expired;
+    expired = range.end;
+  }
+  return state.clean_end;
+}
+
 std::optional<CompactionPlan> PlanCompaction(std::span<const log::ClosedSegment> segments,
                                              const log::CompactionState& state,
-                                             const CompactionConfig& config, Offset tombstone_limit,
+                                             const CompactionConfig& config,
+                                             const std::function<bool(Offset)>& may_remove_below,
                                              WallTime now) {
+  const Offset expired = TombstonesExpiredBelow(state, config, now);
   Offset tombstones_end;
   for (const log::TombstoneRange& range : state.tombstones) {
-    if (!HasAge(range.compacted_at, config.delete_retention, now)) break;
-    if (range.end > tombstone_limit) break;
-    tombstones_end = range.end;
+    if (range.end <= expired && may_remove_below(range.end)) tombstones_end = range.end;
   }
   const auto dirty_end = DueDirtyEnd(segments, state, config, now);
   if (!dirty_end && tombstones_end == Offset()) return std::nullopt;

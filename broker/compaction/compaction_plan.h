@@ -2,6 +2,7 @@
 #define CONCLAVE_BROKER_COMPACTION_COMPACTION_PLAN_H_
 
 #include <cstddef>
+#include <functional>
 #include <optional>
 #include <span>
 
@@ -27,12 +28,18 @@ struct CompactionPlan {
   friend bool operator==(const CompactionPlan&, const CompactionPlan&) = default;
 };
 
-// Returns the plan for the next compaction pass; nullopt if none is due (KIP-58, KIP-354, KIP-534).
-// `segments` are the committed, closed segments of the log. Tombstones at `tombstone_limit` and
-// later must stay.
+// Returns an offset below which this log needs no tombstone: compaction removed the older records
+// of their keys at least `delete.retention.ms` ago (KIP-534).
+Offset TombstonesExpiredBelow(const log::CompactionState& state, const CompactionConfig& config,
+                              WallTime now);
+
+// Returns the plan for the next compaction pass; nullopt if none is due (KIP-58, KIP-354).
+// `segments` are the committed, closed segments of the log. The pass removes expired tombstones up
+// to the greatest offset for which `may_remove_below` is true.
 std::optional<CompactionPlan> PlanCompaction(std::span<const log::ClosedSegment> segments,
                                              const log::CompactionState& state,
-                                             const CompactionConfig& config, Offset tombstone_limit,
+                                             const CompactionConfig& config,
+                                             const std::function<bool(Offset)>& may_remove_below,
                                              WallTime now);
 
 // Returns how many of the first `segments` become one segment; at least one. Together they have at

@@ -18,7 +18,8 @@ class CompactionPlanTest : public testing::Test {
     }
   }
   std::optional<CompactionPlan> Plan(int64_t now, Offset tombstone_limit = Offset(40)) {
-    return PlanCompaction(segments_, state_, config_, tombstone_limit, At(now));
+    const auto may_remove_below = [=](Offset end) { return end <= tombstone_limit; };
+    return PlanCompaction(segments_, state_, config_, may_remove_below, At(now));
   }
 
   std::vector<log::ClosedSegment> segments_;
@@ -65,7 +66,18 @@ TEST_F(CompactionPlanTest, RemovesExpiredTombstonesThatNoFollowerNeeds) {
   EXPECT_EQ(Plan(160, Offset(24)).value().tombstones_end, Offset(5));
 }
 
+TEST_F(CompactionPlanTest, OnlyCompactedOffsetsWithoutYoungTombstonesCountAsExpired) {
+  EXPECT_EQ(TombstonesExpiredBelow(state_, config_, At(1'000'000)), Offset(0));
+  state_.end = state_.clean_end = Offset(30);
+  state_.tombstones = {{Offset(5), At(50)}, {Offset(25), At(60)}};
+  config_.delete_retention = Duration::Seconds(100);
+  EXPECT_EQ(TombstonesExpiredBelow(state_, config_, At(149)), Offset(0));
+  EXPECT_EQ(TombstonesExpiredBelow(state_, config_, At(150)), Offset(5));
+  EXPECT_EQ(TombstonesExpiredBelow(state_, config_, At(160)), Offset(30));
+}
+
 TEST_F(CompactionPlanTest, FrequentPassesDelayTombstonesOnlyALittle) {
+  state_.clean_end = Offset(1000);
   for (int i = 1; i <= 1000; ++i) log::AddTombstoneRange({Offset(i), At(i)}, state_);
   EXPECT_LE(state_.tombstones.size(), 32u);
   config_.delete_retention = Duration::Seconds(1000);

@@ -25,7 +25,8 @@ FollowerReplica::Position FollowerReplica::Begin() {
   agreed_ = false;
   requested_full_copy_ = log_.needs_full_copy();
   acknowledged_.reset();
-  round_ = acknowledged_round_ = Round();
+  round_ = Round();
+  tombstones_expired_below_ = Offset();
   return {session_,          leader_epoch_,    log_.position(),
           log_.last_epoch(), log_.log_start(), requested_full_copy_};
 }
@@ -119,30 +120,23 @@ FollowerReplica::Next FollowerReplica::OnRefused(FetchSession session, LeaderEpo
   return Stopped{why};
 }
 
-bool FollowerReplica::IsNews(const LogPosition& position) const {
-  if (!acknowledged_ || position.durable != acknowledged_->durable) return true;
+bool FollowerReplica::IsNews(Ack ack) const {
+  if (!acknowledged_) return true;
   // Unsynced records that do not count yet are reported together with the next durable offset,
   // which saves a message for each batch. But report them if there are many, so that the leader
   // sees progress during a slow sync.
-  return position.end != acknowledged_->end &&
-         (log_.counts_unsynced() || unacknowledged_bytes_ >= kMaxUnacknowledgedBytes);
+  if (!log_.counts_unsynced() && unacknowledged_bytes_ < kMaxUnacknowledgedBytes)
+    ack.log.end = acknowledged_->log.end;
+  return ack != *acknowledged_;
 }
 
 std::optional<FollowerReplica::Ack> FollowerReplica::TakeAck() {
   if (!open_ || !agreed_) return std::nullopt;
-  const LogPosition position = log_.position();
-  const Offset log_start = log_.log_start();
-  const std::optional<Offset> kept_start = log_.kept_start();
-  if (acknowledged_round_ == round_ && acknowledged_kept_start_ == kept_start &&
-      acknowledged_log_start_ == log_start && !IsNews(position)) {
-    return std::nullopt;
-  }
-  acknowledged_ = position;
+  const Ack ack{session_,         leader_epoch_,     log_.position(),          round_,
+                log_.log_start(), log_.kept_start(), tombstones_expired_below_};
+  if (!IsNews(ack)) return std::nullopt;
   unacknowledged_bytes_ = 0;
-  acknowledged_round_ = round_;
-  acknowledged_log_start_ = log_start;
-  acknowledged_kept_start_ = kept_start;
-  return Ack{session_, leader_epoch_, position, round_, log_start, kept_start};
+  return acknowledged_ = ack;
 }
 
 }  // namespace conclave::replication

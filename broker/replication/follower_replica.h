@@ -138,6 +138,10 @@ class FollowerReplica {
   // Reports the result of the truncation or the reset.
   void OnTruncated(const absl::Status& result);
 
+  // Sets the offset below which this log needs no tombstone, for the next acknowledgement. The
+  // value lasts until the end of the fetch session.
+  void SetExpiredTombstones(Offset below) { tombstones_expired_below_ = below; }
+
   struct Ack {
     FetchSession session;
     LeaderEpoch leader_epoch;
@@ -145,10 +149,13 @@ class FollowerReplica {
     Round round;
     Offset log_start{};
     std::optional<Offset> kept_start{};
+    Offset tombstones_expired_below{};
+
+    friend bool operator==(const Ack&, const Ack&) = default;
   };
   // Returns the next acknowledgement, or nullopt if there is nothing new to report. An
   // acknowledgement is due after a new session, a request to confirm the leader, a greater durable
-  // offset, and a change of either start offset. Unsynced records are acknowledged only if the
+  // offset, and a change of one of the other offsets. Unsynced records are acknowledged only if the
   // topic's flush policy allows committing them, or if there are many of them.
   std::optional<Ack> TakeAck();
 
@@ -159,7 +166,7 @@ class FollowerReplica {
   Offset high_watermark() const { return high_watermark_; }
 
  private:
-  bool IsNews(const LogPosition& position) const;
+  bool IsNews(Ack ack) const;
 
   const LeaderEpoch leader_epoch_;
   FetchSession session_;
@@ -169,13 +176,12 @@ class FollowerReplica {
   bool requested_full_copy_ = false;  // True if this session has asked for a full copy.
   Offset high_watermark_;
   FollowerLog& log_;
-  std::optional<LogPosition> acknowledged_;
+  // The last acknowledgement of this session.
+  std::optional<Ack> acknowledged_;
   // The number of bytes appended since the last acknowledgement.
   size_t unacknowledged_bytes_ = 0;
   Round round_;
-  Round acknowledged_round_;
-  Offset acknowledged_log_start_;
-  std::optional<Offset> acknowledged_kept_start_;
+  Offset tombstones_expired_below_;
 };
 
 }  // namespace conclave::replication

@@ -221,6 +221,19 @@ TEST_F(FollowerReplicaTest, AcknowledgesItsLogStart) {
   EXPECT_FALSE(follower.TakeAck().has_value());
 }
 
+TEST_F(FollowerReplicaTest, ReportsExpiredTombstonesOnlyInTheSameSession) {
+  FollowerReplica follower = Make("1122", 4);
+  follower.Begin();
+  follower.OnData(FetchSession(8), LeaderEpoch(5), Data("", 4));
+  follower.TakeAck();
+  follower.SetExpiredTombstones(Offset(3));
+  EXPECT_EQ(follower.TakeAck().value().tombstones_expired_below, Offset(3));
+  EXPECT_FALSE(follower.TakeAck().has_value());
+  follower.Begin();
+  follower.OnData(FetchSession(9), LeaderEpoch(5), Data("", 4));
+  EXPECT_EQ(follower.TakeAck().value().tombstones_expired_below, Offset(0));
+}
+
 TEST_F(FollowerReplicaTest, ALogThatEndsBeforeTheLeadersStartIsReset) {
   FollowerReplica follower = Make("1122", 2);
   follower.Begin();

@@ -136,6 +136,7 @@ LeaderReplica::Answer LeaderReplica::Positioned(const Position& position, Monoto
   follower.broker_epoch = position.broker_epoch;
   follower.session = position.session;
   follower.kept_start.reset();
+  follower.tombstones_expired_below = Offset();
   follower.agreed = false;
   follower.log_start = std::max(follower.log_start, position.log_start);
 
@@ -180,13 +181,20 @@ bool LeaderReplica::HasMissedTombstones(const Follower& follower, Offset log_end
   return log_end < removed_below;
 }
 
-Offset LeaderReplica::TombstoneLimit() const {
-  Offset limit = high_watermark_;
-  for (const auto& [broker, follower] : followers_) {
-    if (!follower.agreed || !follower.acknowledged) continue;
-    limit = std::min({limit, follower.next, follower.acknowledged->end});
-  }
-  return limit;
+void LeaderReplica::TombstonesExpired(BrokerId broker, BrokerEpoch broker_epoch,
+                                      FetchSession session, LeaderEpoch leader_epoch,
+                                      Offset below) {
+  if (Follower* follower = FindSession(broker, broker_epoch, session, leader_epoch))
+    follower->tombstones_expired_below = below;
+}
+
+bool LeaderReplica::MayRemoveTombstonesBelow(Offset end) const {
+  return std::ranges::all_of(followers_, [&](const auto& entry) {
+    const Follower& follower = entry.second;
+    // A follower has the records of this epoch only if this leader has sent them.
+    const Offset greatest_log_end = std::max(follower.next, epoch_start_);
+    return end <= follower.tombstones_expired_below || (!follower.agreed && end > greatest_log_end);
+  });
 }
 
 void LeaderReplica::TombstonesRemoved(Offset end) {
@@ -252,13 +260,19 @@ void LeaderReplica::Receiving(BrokerId broker, MonotonicTime now) {
 void LeaderReplica::LogStartMoved(BrokerId broker, BrokerEpoch broker_epoch, FetchSession session,
                                   LeaderEpoch leader_epoch, Offset log_start,
                                   std::optional<Offset> kept_start) {
+  Follower* follower = FindSession(broker, broker_epoch, session, leader_epoch);
+  if (follower == nullptr) return;
+  follower->log_start = std::max(follower->log_start, log_start);
+  follower->kept_start = kept_start;
+}
+
+LeaderReplica::Follower* LeaderReplica::FindSession(BrokerId broker, BrokerEpoch broker_epoch,
+                                                    FetchSession session,
+                                                    LeaderEpoch leader_epoch) {
   const auto it = followers_.find(broker);
-  if (it == followers_.end() || leader_epoch != state_.leader_epoch ||
-      broker_epoch != it->second.broker_epoch || session != it->second.session) {
-    return;
-  }
-  it->second.log_start = std::max(it->second.log_start, log_start);
-  it->second.kept_start = kept_start;
+  const bool is_current = it != followers_.end() && leader_epoch == state_.leader_epoch &&
+                          broker_epoch == it->second.broker_epoch && session == it->second.session;
+  return is_current ? &it->second : nullptr;
 }
 
 std::optional<std::vector<Offset>> LeaderReplica::KeptStartsOfFollowers() const {

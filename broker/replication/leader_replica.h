@@ -195,11 +195,13 @@ class LeaderReplica {
 
   // --- Compaction (docs/decisions/0034-compaction.md) ---
 
-  // Returns the smallest log end offset of the connected followers, at most the high watermark.
-  // Compaction must keep the tombstones from this offset on, because a follower still needs them.
-  Offset TombstoneLimit() const;
-  // Reports that compaction begins to remove the tombstones below `end`, which must not exceed
-  // TombstoneLimit().
+  // Stores the offset below which a follower needs no tombstone. Ignored like LogStartMoved().
+  void TombstonesExpired(BrokerId follower, BrokerEpoch broker_epoch, FetchSession session,
+                         LeaderEpoch leader_epoch, Offset below);
+  // Returns true if no follower needs a tombstone below `end`. A disconnected follower does not
+  // count if its log ends before `end`, because it must then copy the whole log again.
+  bool MayRemoveTombstonesBelow(Offset end) const;
+  // Reports that compaction begins to remove the tombstones below `end`.
   void TombstonesRemoved(Offset end);
 
   // --- Leadership checks: is this broker still the leader? ---
@@ -305,6 +307,8 @@ class LeaderReplica {
     // copy resets it.
     Offset log_start;
     std::optional<Offset> kept_start;
+    // What the follower has reported in its last fetch session; see TombstonesExpired().
+    Offset tombstones_expired_below;
     // The offset below which compaction has removed tombstones since this follower started with an
     // empty log. It is nullopt unless the follower started empty in this leader epoch.
     std::optional<Offset> tombstones_removed_since_empty;
@@ -316,6 +320,9 @@ class LeaderReplica {
   };
 
   void ApplyRecord(const PartitionState& state, MonotonicTime now);
+  // Returns the follower if the arguments are those of its last Position; otherwise nullptr.
+  Follower* FindSession(BrokerId broker, BrokerEpoch broker_epoch, FetchSession session,
+                        LeaderEpoch leader_epoch);
   Answer PrepareFullCopy(BrokerId broker, Follower& follower) const;
   // Returns true if compaction may have removed a tombstone that the follower still needs to delete
   // an older record.

@@ -78,6 +78,10 @@ class LeaderReplicaTest : public ::testing::Test {
     leader_->Acknowledged(BrokerId(broker), BrokerEpoch(10 + broker), FetchSession(session),
                           LeaderEpoch(5), {Offset(end), Offset(durable)}, Round(), At(ms));
   }
+  void ExpireTombstones(int broker, int64_t below) {
+    leader_->TombstonesExpired(BrokerId(broker), BrokerEpoch(10 + broker), FetchSession(1),
+                               LeaderEpoch(5), Offset(below));
+  }
   void Record(std::vector<int> isr, int partition_epoch) {
     state_.isr.clear();
     for (int broker : isr) state_.isr.emplace_back(broker);
@@ -149,14 +153,33 @@ TEST_F(LeaderReplicaTest, AnInterruptedCopyStartsOverWithAnotherLeader) {
   EXPECT_EQ(std::get<LeaderReplica::BeginAt>(Position(3, 5, 3, /*session=*/2)).offset, Offset(0));
 }
 
-TEST_F(LeaderReplicaTest, KeepsTombstonesOnlyForConnectedFollowers) {
+TEST_F(LeaderReplicaTest, KeepsTombstonesUntilTheyHaveExpiredAtAllFollowers) {
+  Position(2, 20, 4);
+  Position(3, 20, 4);
+  ExpireTombstones(2, 12);
+  EXPECT_FALSE(leader_->MayRemoveTombstonesBelow(Offset(1)));
+  ExpireTombstones(3, 10);
+  EXPECT_TRUE(leader_->MayRemoveTombstonesBelow(Offset(10)));
+  EXPECT_FALSE(leader_->MayRemoveTombstonesBelow(Offset(11)));
+  // The follower may have a new log in its next session.
+  Position(3, 20, 4, /*session=*/2);
+  ExpireTombstones(3, 10);
+  EXPECT_FALSE(leader_->MayRemoveTombstonesBelow(Offset(10)));
+}
+
+TEST_F(LeaderReplicaTest, PassesOverADisconnectedFollowerOnlyIfItMustCopyTheLogAgain) {
+  Position(2, 20, 4);
   Position(3, 0, -1);
-  Ack(3, 5, 5);
-  EXPECT_EQ(leader_->TombstoneLimit(), Offset(5));
+  Append(40);
+  log_.epochs.push_back({LeaderEpoch(5), Offset(40)});
+  Ack(3, 25, 25);
+  ExpireTombstones(2, 40);
+  EXPECT_FALSE(leader_->MayRemoveTombstonesBelow(Offset(26)));
   leader_->StreamClosed(BrokerId(3), BrokerEpoch(13), FetchSession(1));
-  EXPECT_EQ(leader_->TombstoneLimit(), Offset(15));
-  leader_->TombstonesRemoved(Offset(6));
-  EXPECT_EQ(std::get<LeaderReplica::BeginAt>(Position(3, 5, 3, /*session=*/2)).offset, Offset(0));
+  EXPECT_FALSE(leader_->MayRemoveTombstonesBelow(Offset(25)));
+  EXPECT_TRUE(leader_->MayRemoveTombstonesBelow(Offset(26)));
+  leader_->TombstonesRemoved(Offset(26));
+  EXPECT_EQ(std::get<LeaderReplica::BeginAt>(Position(3, 25, 5, /*session=*/2)).offset, Offset(0));
 }
 
 TEST_F(LeaderReplicaTest, R14_DivergenceIsAnsweredByEpoch) {

@@ -47,6 +47,18 @@ bool MustRollForSpace(const FreeSpaceMonitor& space, const log::PartitionLog& lo
          static_cast<double>(newest_bytes) >= share * static_cast<double>(log.size_bytes());
 }
 
+// The leader decides for all replicas, because a consumer may read a value from one of them, and
+// continue at another one.
+bool MayRemoveTombstonesBelow(const Replica& replica, Offset end) {
+  const log::PartitionLog& log = replica.log();
+  if (end > replica.high_watermark() || end > replica.metadata().tier.TombstoneLimit())
+    return false;
+  // After a restart, a stored open transaction would never meet its removed marker.
+  if (!log.transactions().empty() && end > log.producers_stored_through()) return false;
+  return replica.leader() != nullptr ? replica.leader()->MayRemoveTombstonesBelow(end)
+                                     : end <= log.tombstones_removed_below();
+}
+
 // Compaction may use the disk's reserve, because it frees space when it finishes a segment.
 absl::Status CheckSpace(FreeSpaceMonitor& space, uint64_t written_bytes) {
   // FreeSpaceMonitor reads the free space too rarely for the last part of the reserve.
@@ -166,14 +178,13 @@ void Compactor::Plan(Job& job, Replica& replica) {
   const Offset committed = replica.high_watermark();
   replication::LeaderReplica* leader = replica.leader();
   const Offset stable = replica.last_stable_offset();
-  Offset tombstone_limit = leader != nullptr ? leader->TombstoneLimit() : committed;
-  tombstone_limit = std::min(tombstone_limit, replica.metadata().tier.TombstoneLimit());
-  // After a restart, a stored open transaction would never meet its removed marker.
-  if (!log.transactions().empty())
-    tombstone_limit = std::min(tombstone_limit, log.producers_stored_through());
-  auto plan = compaction::PlanCompaction(log.ClosedSegments(stable, now), log.compaction(),
-                                         ConfigFor(space_, *replica.config().compaction),
-                                         tombstone_limit, now);
+  const CompactionConfig config = ConfigFor(space_, *replica.config().compaction);
+  if (replication::FollowerReplica* follower = replica.follower())
+    follower->SetExpiredTombstones(
+        compaction::TombstonesExpiredBelow(log.compaction(), config, now));
+  auto plan = compaction::PlanCompaction(
+      log.ClosedSegments(stable, now), log.compaction(), config,
+      [&replica](Offset end) { return MayRemoveTombstonesBelow(replica, end); }, now);
   // After a restart, the last stable offset may be lower than at the previous pass.
   if (!plan || plan->end > std::max(stable, log.log_start())) return;
   if (IsLow(space_)) plan->max_merged_bytes = kLowSpaceMaxMergedBytes;

@@ -29,13 +29,17 @@ v1::LeaderPartition& AddPartitionTo(replication_methods::LeaderMessage& message)
   return *message.message.add_partitions();
 }
 
-SendPosition SentTo(const LeaderReplica::Feed& feed, Offset log_start) {
-  return {feed.next, feed.sent_high_watermark, log_start, feed.sent_round};
+SendPosition SentTo(const LeaderReplica::Feed& feed, const RemovedOffsets& removed) {
+  return {feed.next, feed.sent_high_watermark, removed, feed.sent_round};
 }
 
 SendPosition PositionOf(const Replica& replica) {
   const LeaderReplica& leader = *replica.leader();
-  return {leader.log_end(), leader.high_watermark(), replica.reader().start(), leader.round()};
+  const PartitionReader log = replica.reader();
+  return {leader.log_end(),
+          leader.high_watermark(),
+          {log.start(), log.tombstones_removed_below()},
+          leader.round()};
 }
 
 void SetPartition(const PartitionId& id, const LeaderReplica& leader, FetchSession session,
@@ -194,7 +198,7 @@ void FollowerStream::Answer(const PartitionId& id, const v1::FollowerPosition& p
   if (std::holds_alternative<LeaderReplica::Agreed>(answer)) {
     events_.on_session(id);
     if (timed_ && timed_->id == id) timed_.reset();
-    sessions_[id] = {FetchSession(position.session()), Offset()};
+    sessions_[id] = {FetchSession(position.session()), RemovedOffsets()};
     catch_up_.Forget(id);
     throttle_.Forget(id);
     paced_.Forget(id);
@@ -243,6 +247,8 @@ void FollowerStream::HandleAcknowledgement(const v1::FollowerAck& ack) {
   leader.LogStartMoved(
       *follower_, epoch_, session, leader_epoch, Offset(ack.log_start_offset()),
       ack.has_kept_start_offset() ? std::optional(Offset(ack.kept_start_offset())) : std::nullopt);
+  leader.TombstonesExpired(*follower_, epoch_, session, leader_epoch,
+                           Offset(ack.tombstones_expired_below()));
   leader.Acknowledged(*follower_, epoch_, session, leader_epoch,
                       {Offset(ack.log_end_offset()), Offset(ack.durable_offset())},
                       replication::Round(ack.round()), Now());
@@ -335,7 +341,7 @@ size_t FollowerStream::AddPartition(const PartitionId& id, size_t max_bytes,
     return 0;
   }
   const SendPosition current = PositionOf(*replica);
-  const News news = NewsSince(SentTo(*feed, session->sent_log_start), current);
+  const News news = NewsSince(SentTo(*feed, session->sent_removed), current);
   if (news == News::kHighWatermark) scheduler_.OfferHighWatermark(id);
   if (news != News::kRecords) ForgetReads(id);
   if (news == News::kNone || news == News::kHighWatermark) return 0;
@@ -353,7 +359,7 @@ size_t FollowerStream::AddPartition(const PartitionId& id, size_t max_bytes,
   partition.set_high_watermark(current.high_watermark.value());
   partition.set_round(current.leadership_check.value());
   SetRemovedOffsets(*replica, partition);
-  session->sent_log_start = current.log_start;
+  session->sent_removed = current.removed;
   const size_t bytes = read.batches.size();
   if (bytes > 0 && !leader->InIsr(*follower_)) {
     // The limit on unsynced bytes does not apply to a demoted replica. Its syncs are slow, so it
@@ -468,7 +474,7 @@ void FollowerStream::AddHighWatermark(const PartitionId& id, LeaderMessage& mess
   const auto feed = leader->FeedOf(*follower_);
   if (!feed || feed->session != session->session) return;
   const SendPosition current = PositionOf(*replica);
-  const News news = NewsSince(SentTo(*feed, session->sent_log_start), current);
+  const News news = NewsSince(SentTo(*feed, session->sent_removed), current);
   // Not only the high watermark has changed. The next message will contain all changes.
   if (news > News::kHighWatermark) return scheduler_.Offer(id);
   if (news == News::kNone) return;

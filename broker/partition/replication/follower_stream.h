@@ -105,7 +105,7 @@ class FollowerStream : private MessageHandler<v1::FollowerMessage> {
   using LeaderMessage = replication_methods::LeaderMessage;
   struct SessionState {
     replication::FetchSession session;
-    Offset sent_log_start;
+    RemovedOffsets sent_removed;
   };
   // Records whose acknowledgement the stream is timing.
   struct TimedRecords {

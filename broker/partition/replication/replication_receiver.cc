@@ -252,6 +252,7 @@ class ReplicationReceiver::LeaderStream : private Stream::Handler {
     ack->set_round(position->round.value());
     ack->set_log_start_offset(position->log_start.value());
     if (position->kept_start) ack->set_kept_start_offset(position->kept_start->value());
+    ack->set_tombstones_expired_below(position->tombstones_expired_below.value());
   }
 
   void Receive(const v1::LeaderPartition& partition, Buffer batches) {

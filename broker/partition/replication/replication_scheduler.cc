@@ -6,7 +6,9 @@ namespace conclave::broker {
 
 News NewsSince(const SendPosition& sent, const SendPosition& current) {
   if (sent.end < current.end) return News::kRecords;
-  if (sent.leadership_check < current.leadership_check || sent.log_start < current.log_start) {
+  if (sent.leadership_check < current.leadership_check ||
+      sent.removed.log_start < current.removed.log_start ||
+      sent.removed.tombstones_below < current.removed.tombstones_below) {
     return News::kControl;
   }
   return sent.high_watermark < current.high_watermark ? News::kHighWatermark : News::kNone;

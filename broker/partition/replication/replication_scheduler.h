@@ -14,12 +14,18 @@
 
 namespace conclave::broker {
 
+// What retention and compaction have removed from the leader's log.
+struct RemovedOffsets {
+  Offset log_start;
+  Offset tombstones_below;
+};
+
 // The offsets of a partition: either the leader's current values, or those last sent to a follower.
 struct SendPosition {
   // The offset after the last record.
   Offset end;
   Offset high_watermark;
-  Offset log_start;
+  RemovedOffsets removed;
   replication::Round leadership_check;
 };
 
@@ -28,7 +34,7 @@ enum class News {
   // Only the high watermark is greater. Sending it may be delayed, because the follower needs it
   // mainly when it becomes the leader.
   kHighWatermark,
-  // There are no new records, but there is a new log start offset or a request that the follower
+  // There are no new records, but the leader has removed old ones, or asks the follower to
   // confirm its leader.
   kControl,
   kRecords,

@@ -27,12 +27,15 @@ class ReplicationSchedulerTest : public testing::Test {
 
 TEST(NewsSinceTest, RecordsAreMoreImportantThanControlAndHighWatermarks) {
   using replication::Round;
-  const SendPosition sent{Offset(5), Offset(3), Offset(0), Round(1)};
+  const SendPosition sent{Offset(5), Offset(3), {}, Round(1)};
+  const RemovedOffsets records{Offset(1), Offset(0)};
+  const RemovedOffsets tombstones{Offset(0), Offset(1)};
   EXPECT_EQ(NewsSince(sent, sent), News::kNone);
-  EXPECT_EQ(NewsSince(sent, {Offset(5), Offset(4), Offset(0), Round(1)}), News::kHighWatermark);
-  EXPECT_EQ(NewsSince(sent, {Offset(5), Offset(4), Offset(1), Round(1)}), News::kControl);
-  EXPECT_EQ(NewsSince(sent, {Offset(5), Offset(3), Offset(0), Round(2)}), News::kControl);
-  EXPECT_EQ(NewsSince(sent, {Offset(6), Offset(4), Offset(1), Round(2)}), News::kRecords);
+  EXPECT_EQ(NewsSince(sent, {Offset(5), Offset(4), {}, Round(1)}), News::kHighWatermark);
+  EXPECT_EQ(NewsSince(sent, {Offset(5), Offset(4), records, Round(1)}), News::kControl);
+  EXPECT_EQ(NewsSince(sent, {Offset(5), Offset(3), tombstones, Round(1)}), News::kControl);
+  EXPECT_EQ(NewsSince(sent, {Offset(5), Offset(3), {}, Round(2)}), News::kControl);
+  EXPECT_EQ(NewsSince(sent, {Offset(6), Offset(4), records, Round(2)}), News::kRecords);
 }
 
 TEST_F(ReplicationSchedulerTest, OffersEachPartitionOnceForAMessage) {

@@ -1,6 +1,7 @@
 #include <gtest/gtest.h>
 
 #include <optional>
+#include <ranges>
 #include <string>
 
 #include "tests/simulation/cluster/changelog_workload.h"
@@ -49,9 +50,29 @@ class CompactionScenario : public testing::TestWithParam<uint64_t> {
     EXPECT_EQ(load_->CheckFinal(), "");
     EXPECT_EQ(cluster_.violation(), "");
   }
-  uint64_t CopiesOfFollower() {
-    const auto& replicas = *cluster_.plane().ShardsOf(follower_)[0];
-    return replicas.Find(cluster_.IdOf("t", 0))->log().resets();
+  const log::PartitionLog& LogOf(int node) {
+    return cluster_.plane().ShardsOf(node)[0]->Find(cluster_.IdOf("t", 0))->log();
+  }
+  uint64_t CopiesOfFollower() { return LogOf(follower_).resets(); }
+  void SetCheckInterval(int node, Duration interval) {
+    cluster_.ConfigureLater(std::to_string(node), "log.cleaner.backoff.ms",
+                            std::to_string(interval.milliseconds()));
+  }
+  // Pauses the compaction of one replica. It resumes when the partition gets no more records.
+  void ExpectThatAllReplicasWaitFor(int slow_node) {
+    const auto brokers =
+        std::views::iota(ControlPlane::kControllers, ControlPlane::kControllers + 3);
+    SetCheckInterval(slow_node, Duration::Seconds(3600));
+    cluster_.RunFor(Duration::Seconds(20));
+    const Offset clean_end = LogOf(slow_node).compaction().clean_end;
+    ExpectLatestValues();
+    for (const int node : brokers) EXPECT_LE(LogOf(node).tombstones_removed_below(), clean_end);
+    SetCheckInterval(slow_node, Options().compaction.check_interval);
+    cluster_.RunFor(Duration::Seconds(10));
+    for (const int node : brokers) {
+      EXPECT_GT(LogOf(node).tombstones_removed_below(), clean_end);
+      EXPECT_LE(LogOf(node).compaction().tombstones.size(), 1u);
+    }
   }
 
   Cluster cluster_{GetParam(), Options()};
@@ -64,6 +85,17 @@ TEST_P(CompactionScenario, AFollowerThatMissedTombstonesCopiesTheLogOnce) {
   StopFollowerFor(Duration::Seconds(25));
   ExpectLatestValues();
   EXPECT_EQ(CopiesOfFollower(), 1u);
+}
+
+// A consumer may read a value from one replica, and must then find its tombstone at any other one.
+TEST_P(CompactionScenario, TombstonesStayUntilTheLeaderHasCompacted) {
+  StartLoad("1000");
+  ExpectThatAllReplicasWaitFor(cluster_.LeaderOf("t", 0));
+}
+
+TEST_P(CompactionScenario, TombstonesStayUntilEachFollowerHasCompacted) {
+  StartLoad("1000");
+  ExpectThatAllReplicasWaitFor(follower_);
 }
 
 TEST_P(CompactionScenario, AFollowerContinuesInsideARemovedRange) {
