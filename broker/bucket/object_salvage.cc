@@ -12,6 +12,7 @@
 #include "broker/bucket/format/object_name.h"
 #include "broker/bucket/format/records_object.h"
 #include "broker/bucket/format/sealed_message.h"
+#include "broker/bucket/root_search.h"
 #include "broker/log/derived/aborted_transactions.h"
 #include "common/base/buffer/buffer.h"
 #include "common/base/error/coroutine_macros.h"
@@ -66,6 +67,20 @@ absl::StatusOr<RecordsObject> ParseWholeObject(const Buffer& bytes, const Object
 }
 
 }  // namespace
+
+Future<absl::StatusOr<ObjectSalvage>> ObjectSalvage::List(BucketClient& client,
+                                                          PartitionId partition,
+                                                          v1::TierPointer pointer) {
+  CO_ASSIGN_OR_RETURN(auto names, co_await ListNames(client, partition, ObjectKind::kRecords));
+  // The lost cluster may have uploaded other records for the offsets after the restore.
+  std::erase_if(names, [&](const ObjectName& name) {
+    return std::ranges::any_of(pointer.handovers(), [&](const v1::TierHandover& handover) {
+      return name.authority.owner < handover.owner() &&
+             name.first_offset.value() >= handover.offset();
+    });
+  });
+  co_return ObjectSalvage(partition, std::move(names), pointer.generation());
+}
 
 // A leader uploads at the committed end. So an object was not committed if a newer one begins at
 // the same offset or before it.

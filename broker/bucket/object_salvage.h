@@ -11,6 +11,7 @@
 #include "common/base/types/ids.h"
 #include "common/data/metadata/partition.h"
 #include "common/network/bucket/bucket_client.h"
+#include "conclave/internal/metadata_records.pb.h"
 
 namespace conclave::bucket {
 
@@ -18,8 +19,10 @@ namespace conclave::bucket {
 // their objects. It must outlive its futures.
 class ObjectSalvage {
  public:
-  // `names` has all record objects of the partition. `generation` is that of the last commit.
-  ObjectSalvage(PartitionId partition, std::vector<ObjectName> names, int64_t generation);
+  // Lists the record objects of the partition. `pointer` is that of the last commit. `client` must
+  // outlive the future.
+  static Future<absl::StatusOr<ObjectSalvage>> List(BucketClient& client, PartitionId partition,
+                                                    v1::TierPointer pointer);
 
   // Downloads and checks the object that contains `offset`. If that object is lost or damaged, the
   // error tells an operator how to go on without it. The leader's disk has the records from
@@ -28,7 +31,9 @@ class ObjectSalvage {
                                                  Offset disk_start) const;
 
  private:
-  const PartitionId partition_;
+  ObjectSalvage(PartitionId partition, std::vector<ObjectName> names, int64_t generation);
+
+  PartitionId partition_;
   // The committed objects by their first offsets.
   std::map<Offset, ObjectName> names_;
 };

@@ -139,16 +139,9 @@ void TierWriter::BeginRebuild(Offset start) {
 
 Future<absl::StatusOr<Offset>> TierWriter::Salvage(Offset end) {
   CO_ASSIGN_OR_RETURN(v1::TierRoot root, TakeReplacement());
-  CO_ASSIGN_OR_RETURN(auto names, co_await ListNames(environment_.client, options_.partition,
-                                                     ObjectKind::kRecords));
-  // The lost cluster may have uploaded other records for the offsets after the restore.
-  std::erase_if(names, [&](const ObjectName& name) {
-    return std::ranges::any_of(pointer_.handovers(), [&](const v1::TierHandover& handover) {
-      return name.authority.owner < handover.owner() &&
-             name.first_offset.value() >= handover.offset();
-    });
-  });
-  const ObjectSalvage objects(options_.partition, std::move(names), pointer_.generation());
+  CO_ASSIGN_OR_RETURN(
+      const ObjectSalvage objects,
+      co_await ObjectSalvage::List(environment_.client, options_.partition, pointer_));
   ManifestEdit edit(std::move(root), options_.page_extents);
   while (edit.root().end() < end.value()) {
     CO_ASSIGN_OR_RETURN(

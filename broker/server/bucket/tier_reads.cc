@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/status/status.h"
+#include "broker/bucket/cut_commits.h"
 #include "broker/bucket/manifest.h"
 #include "common/base/error/coroutine_macros.h"
 #include "common/base/error/error.h"
@@ -90,6 +91,19 @@ Future<absl::StatusOr<v1::TierRoot>> ReadTierRoot(BucketService& bucket, Executo
   auto found = co_await bucket.Call<absl::StatusOr<v1::TierRoot>>(
       caller, bucket_id, BucketService::Kind::kRead, [id, pointer](BucketService::Opened& opened) {
         return CopyOfRoot(bucket::Manifest(opened.session->read_cache(), id, pointer));
+      });
+  if (!found.ok()) co_return AsReadError(found.status());
+  co_return found;
+}
+
+Future<absl::StatusOr<std::set<ProducerId>>> ReadCutCommits(BucketService& bucket, Executor& caller,
+                                                            uint64_t bucket_id, PartitionId id,
+                                                            v1::TierPointer pointer, Offset from) {
+  auto found = co_await bucket.Call<absl::StatusOr<std::set<ProducerId>>>(
+      caller, bucket_id, BucketService::Kind::kRead,
+      [id, pointer, from](BucketService::Opened& opened) {
+        return bucket::FindCutCommits(opened.session->reads(),
+                                      {opened.session->read_cache(), id, pointer}, from);
       });
   if (!found.ok()) co_return AsReadError(found.status());
   co_return found;

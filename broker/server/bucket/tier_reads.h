@@ -42,6 +42,11 @@ Future<absl::StatusOr<v1::TierRoot>> ReadTierRoot(BucketService& bucket, Executo
                                                   uint64_t bucket_id, PartitionId id,
                                                   v1::TierPointer pointer);
 
+// Returns the producers whose transactions commit after the tier's end; see FindCutCommits().
+Future<absl::StatusOr<std::set<ProducerId>>> ReadCutCommits(BucketService& bucket, Executor& caller,
+                                                            uint64_t bucket_id, PartitionId id,
+                                                            v1::TierPointer pointer, Offset from);
+
 // Returns the start of the first batch, with its timestamp; nullopt if there is no batch.
 std::optional<log::TimestampedOffset> StartOfFirstBatch(const Buffer& batches);
 

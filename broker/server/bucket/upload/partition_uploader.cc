@@ -54,11 +54,15 @@ bool HasStaleBackup(const Replica& replica) {
          replica.log().compaction().clean_end.value() > tier.pointer.clean_end();
 }
 
+// Returns the first offset of the oldest open transaction, or the log end if there is none.
+Offset FirstOpenTransaction(const Replica& replica) {
+  return replica.log().transactions().LastStableOffset(replica.reader().end());
+}
+
 // Leaders upload only transactions that have ended. If an uploaded transaction is open in the log,
 // the log has lost its marker.
 bool LacksUploadedMarker(const Replica& replica) {
-  return replica.log().transactions().LastStableOffset(replica.reader().end()) <
-         replica.metadata().tier.end();
+  return FirstOpenTransaction(replica) < replica.metadata().tier.end();
 }
 
 }  // namespace
@@ -115,13 +119,10 @@ bool PartitionUploader::LacksCutCommits(const Replica& replica) const {
 }
 
 Future<absl::Status> PartitionUploader::LoadCutCommits(v1::TierPointer pointer) {
-  CO_ASSIGN_OR_RETURN(const v1::TierRoot root,
-                      co_await ReadTierRoot(context_.bucket, context_.executor, context_.bucket_id,
-                                            leadership_.id(), pointer));
-  cut_commits_.clear();
-  for (const v1::TierCutTransaction& cut : root.cut_transactions()) {
-    if (!cut.is_aborted()) cut_commits_.emplace(cut.producer_id());
-  }
+  const Offset from = FirstOpenTransaction(replica());
+  CO_ASSIGN_OR_RETURN(
+      cut_commits_, co_await ReadCutCommits(context_.bucket, context_.executor, context_.bucket_id,
+                                            leadership_.id(), pointer, from));
   cut_at_ = Offset(pointer.end());
   co_return absl::OkStatus();
 }

@@ -6,11 +6,13 @@
 #include <string>
 #include <vector>
 
+#include "broker/bucket/tier_writer.h"
 #include "broker/log/testing/log_testing.h"
 #include "broker/partition/replica/dirty_replica_queue.h"
 #include "broker/partition/replica/pending_truncation.h"
 #include "broker/partition/testing/partition_world.h"
 #include "broker/server/bucket/bucket_service.h"
+#include "broker/server/bucket/tier_writer_registry.h"
 #include "common/base/buffer/buffer.h"
 #include "common/base/random/random.h"
 #include "common/data/bucket/tier_commit.h"
@@ -21,6 +23,9 @@
 #include "common/data/metadata/partition_tier.h"
 #include "common/data/metadata/testing.h"
 #include "common/data/metadata/topic.h"
+#include "common/data/record/batch_builder.h"
+#include "common/data/record/batch_header.h"
+#include "common/data/record/transaction_marker.h"
 #include "common/network/bucket/bucket.h"
 #include "common/network/bucket/bucket_client.h"
 #include "common/network/bucket/bucket_error.h"
@@ -111,9 +116,21 @@ class PartitionUploaderTest : public testing::Test {
     respond(response);
   }
   void Append(int records) {
-    const Buffer batch = log_testing::MakeBatch(
-        {.records = records, .timestamp_ms = world_.clock.WallNow().unix_millis()});
+    AppendBatch(log_testing::MakeBatch(
+        {.records = records, .timestamp_ms = world_.clock.WallNow().unix_millis()}));
+  }
+  void AppendBatch(const Buffer& batch) {
     ASSERT_TRUE(replica_.appender().AppendAsLeader(batch, log_testing::HeaderOf(batch)).ok());
+  }
+  // Uploads a batch, whatever the log of the replica contains.
+  void UploadAsEarlierLeader(const Buffer& batch) {
+    const UploadContext& context = uploader_->context();
+    const auto append = [&](bucket::TierWriter& writer) { return writer.Append({batch, {}, {}}); };
+    auto uploaded = context.Call<absl::StatusOr<int64_t>>([&](TierWriterRegistry& writers) {
+      return writers.Change(replica_.id(), context.authority, /*generation=*/0, append);
+    });
+    world_.RunFor(Duration::Seconds(1));
+    ASSERT_EQ(uploaded.Take().status(), absl::OkStatus());
   }
   void AppendCommitted(int records) {
     Append(records);
@@ -198,6 +215,33 @@ TEST_F(PartitionUploaderTest, AnElectedReplicaWithoutRecordsContinuesAtTheEndOfT
   RunSeconds(3);
   EXPECT_NE(replica_.leader(), nullptr);
   EXPECT_EQ(replica_.log().log_start(), Offset(3));
+}
+
+TEST_F(PartitionUploaderTest, ALeaderWithoutAMarkerAndWithoutItsManifestUploadsAgain) {
+  const ProducerId producer(7);
+  BatchBuilder records;
+  records.Add({Offset(), world_.clock.WallNow().unix_millis(), "key", "value", {}});
+  records.SetProducer(producer, ProducerEpoch(0), /*sequence=*/0);
+  records.SetTransactional();
+  const Buffer marker = MarkerBatch({producer, ProducerEpoch(0), /*number=*/0, /*is_commit=*/true},
+                                    LeaderEpoch(0), world_.clock.WallNow());
+  // A leader that has the marker uploads only the records. This leader has lost the marker.
+  const Buffer batch = *records.Finish();
+  AppendBatch(batch);
+  world_.Sync(replica_);
+  UploadAsEarlierLeader(PatchBatch(batch, Offset(0), LeaderEpoch(0)));
+  ASSERT_EQ(std::erase_if(store_.objects(),
+                          [this](const auto& object) {
+                            return object.first.ends_with(
+                                replica_.metadata().tier.pointer.root().object());
+                          }),
+            1u);
+  RunSeconds(3);
+  EXPECT_EQ(uploader_->HasCommitted(producer), true);
+  AppendBatch(marker);
+  world_.Sync(replica_);
+  EXPECT_EQ(RunSeconds(30), Offset(2));
+  EXPECT_EQ(Report().failing(), 0);
 }
 
 }  // namespace
