@@ -22,6 +22,15 @@ bool AreAscending(std::span<const Acknowledgement> acknowledgements) {
   return true;
 }
 
+int64_t CountUndeliverable(std::span<const LogBatch> read, OffsetRange offsets) {
+  int64_t count = 0;
+  for (const LogBatch& batch : read) {
+    if (batch.offsets.begin >= offsets.end) break;
+    if (!batch.is_deliverable) count += batch.offsets.Intersect(offsets).size();
+  }
+  return count;
+}
+
 // A short job ends before its lock is stored, and so needs no additional update.
 constexpr Duration kLockStoreDelay = Duration::Milliseconds(100);
 
@@ -64,7 +73,8 @@ void SharePartition::SetConfig(const ShareConfig& config, Now now) {
     Finish(range->offsets, totals_.discarded);
 }
 
-void SharePartition::SetReadable(LogPosition start, Offset end) {
+void SharePartition::SetReadable(LogPosition start, Offset end, Offset compacted_end) {
+  compacted_ = {Offset(), compacted_end};
   const Offset old_start = std::exchange(readable_, {start.offset, end}).begin;
   DropDeleted({old_start, start.offset});
   if (end_.offset >= start.offset) return;
@@ -172,6 +182,7 @@ std::vector<Delivery> SharePartition::Acquire(const Fetch& fetch, std::span<cons
                                .completes_batch = !fetch.is_exact && !config_.has_fair_shares,
                                .max_unfinished = config_.max_unfinished,
                                .retries = RetriesFor(fetch.session, /*suspects=*/false, now)});
+  totals_.deleted += CountUndeliverable(read, compacted_.Intersect({old_end.offset, end_.offset}));
   // No acknowledgement will store the new end if the read had only markers.
   if (deliveries.empty() && end_ != old_end) updates_.RequestUpdate();
   return deliveries;
@@ -306,6 +317,7 @@ void SharePartition::Apply(const Acknowledgement& acknowledgement, RecordRange r
   CHECK(range.state.stage == Stage::kLocked);
   switch (acknowledgement.type) {
     case Type::kGap:
+      totals_.deleted += compacted_.Intersect(range.offsets).size();
       return records_.Erase(range.offsets);
     case Type::kAccept:
       return Finish(range.offsets, totals_.accepted);

@@ -59,8 +59,9 @@ class SharePartition {
   void SetConfig(const ShareConfig& config, Now now);
   // Reports the offsets that members may read. They end at the high watermark, or at the last
   // stable offset under read_committed. The records below `start` count as deleted, unless the
-  // member that has locked them still acknowledges them.
-  void SetReadable(LogPosition start, Offset end);
+  // member that has locked them still acknowledges them. Compaction has worked on the offsets below
+  // `compacted_end`, so each of them that has no record for a member counts as deleted, too.
+  void SetReadable(LogPosition start, Offset end, Offset compacted_end = {});
   // Handles a log truncation: forgets the state of all records from `position` on. If
   // `position` is at end_offset(), only the stored leader epoch changes.
   void LogTruncated(LogPosition position);
@@ -155,6 +156,7 @@ class SharePartition {
   UnfinishedRecords records_;
   ProgressUpdateQueue updates_;
   OffsetRange readable_;
+  OffsetRange compacted_;
   SessionTable sessions_;
   // The time by which an update must store the new locks of workers.
   MonotonicTime store_locks_at_ = MonotonicTime::Never();

@@ -234,6 +234,21 @@ TEST_F(SharePartitionTest, CountsTheRecordsThatRetentionDeletesUnfinished) {
   EXPECT_EQ(Get(1, 10), "8-9x1");
 }
 
+TEST_F(SharePartitionTest, CountsTheRecordsThatCompactionRemovesBeforeTheirDelivery) {
+  Lead({}, 10);
+  partition_->SetReadable({}, Offset(10), /*compacted_end=*/Offset(6));
+  EXPECT_EQ(Get(1, 0), "waits");
+  // The offset 8 is a transaction marker. Only a Kafka consumer finds the gap inside a batch.
+  const std::vector<LogBatch> read{{.offsets = Offsets(0, 3), .is_deliverable = false},
+                                   {Offsets(3, 8)},
+                                   {.offsets = Offsets(8, 9), .is_deliverable = false},
+                                   {Offsets(9, 10)}};
+  EXPECT_EQ(TextOf(partition_->Acquire({SessionId(1), 100}, read, now_)), "3-7x1 9-9x1");
+  Confirm(1, 3, 5, kGap);
+  Confirm(1, 5, 8, kAccept);
+  EXPECT_EQ(progress_.totals, (Totals{.accepted = 3, .deleted = 5}));
+}
+
 TEST_F(SharePartitionTest, DeliversTheRecordsThatReplaceTruncatedOnes) {
   Lead({}, 10);
   Get(1, 10);

@@ -219,7 +219,7 @@ absl::Status SharePartitionDriver::Run() {
     Load(*leader, progress);
   }
   state_->SetReadable(PositionInLog(*leader, leader->reader().start()),
-                      leader->ReadLimit(config_.read_committed));
+                      leader->ReadLimit(config_.read_committed), leader->log().compaction().end);
   state_->Tick(now);
   for (const auto& request : std::exchange(early_requests_, {})) request();
   dispatcher_->Dispatch(*leader, now);

@@ -85,7 +85,7 @@ void PrintShareProgress(const ShareProgress& progress) {
   }
   if (sum.totals().deleted() > 0) {
     std::cout << "\nDELETED UNREAD: these records were deleted before a worker had finished them; "
-                 "check the topic's retention.\n";
+                 "check the topic's retention and compaction.\n";
   }
 }
 
