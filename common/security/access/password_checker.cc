@@ -8,7 +8,8 @@
 namespace conclave::security {
 namespace {
 
-constexpr size_t kMaxRememberedPasswords = 100'000;
+constexpr Duration kPasswordMemory = Duration::Seconds(600);
+constexpr size_t kMaxPasswordsInPeriod = 50'000;
 constexpr size_t kMaxWaitersOfCheck = 1000;
 constexpr v1::ScramMechanism kDigestHash = v1::SCRAM_MECHANISM_SHA_256;
 
@@ -52,7 +53,10 @@ v1::ScramCredential DecoyFor(const UserSet& users, const std::string& user,
 }  // namespace
 
 PasswordChecker::PasswordChecker(const PolicyStore& policy, Executor& hashing)
-    : policy_(policy), hashing_(hashing), digest_key_(SecretRandomBytes(32)) {}
+    : policy_(policy),
+      hashing_(hashing),
+      digest_key_(SecretRandomBytes(32)),
+      accepted_(kPasswordMemory, kMaxPasswordsInPeriod) {}
 
 absl::Status PasswordChecker::WrongPassword() {
   return MakeError(v1::AUTHENTICATION_FAILED, "the user name or the password is wrong");
@@ -101,7 +105,8 @@ void PasswordChecker::Check(const std::string& user, const std::string& password
 
 std::optional<absl::Status> PasswordChecker::Start(const Attempt& attempt,
                                                    const std::string& password, Waiter& waiter) {
-  if (!attempt.has_waited && accepted_.contains(attempt.digest + attempt.peer))
+  const MonotonicTime now = hashing_.clock().Now();
+  if (!attempt.has_waited && accepted_.Use(attempt.digest + attempt.peer, now))
     return absl::OkStatus();
   const auto running = waiting_.find(attempt.digest);
   if (running != waiting_.end() && running->second.size() < kMaxWaitersOfCheck) {
@@ -122,7 +127,7 @@ std::optional<absl::Status> PasswordChecker::Start(const Attempt& attempt,
     StartAfter(*delay, attempt, password, std::move(waiter));
     return std::nullopt;
   }
-  if (accepted_.contains(attempt.digest)) {
+  if (accepted_.Use(attempt.digest, now)) {
     Remember(attempt);
     return absl::OkStatus();
   }
@@ -149,8 +154,9 @@ void PasswordChecker::StartAfter(Duration delay, Attempt attempt, std::string pa
 
 void PasswordChecker::Remember(const Attempt& attempt) {
   EndGoodAttempt(attempt.user, attempt.peer);
-  if (accepted_.size() >= kMaxRememberedPasswords) accepted_.clear();
-  accepted_.insert({attempt.digest, attempt.digest + attempt.peer});
+  const MonotonicTime now = hashing_.clock().Now();
+  accepted_.Add(attempt.digest, now);
+  accepted_.Add(attempt.digest + attempt.peer, now);
 }
 
 void PasswordChecker::Finish(const Attempt& attempt, bool is_right) {

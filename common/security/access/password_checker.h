@@ -17,6 +17,7 @@
 #include "common/base/executor/mutex.h"
 #include "common/security/access/policy_store.h"
 #include "common/security/access/rate_buckets.h"
+#include "common/security/access/recent_keys.h"
 #include "conclave/v1/security_types.pb.h"
 
 namespace conclave::security {
@@ -91,7 +92,7 @@ class PasswordChecker {
   Mutex mutex_;
   // The digests of correct passwords. The set has one entry for each digest, and one for each pair
   // of a digest and a connection that has sent the password.
-  std::set<std::string> accepted_ ABSL_GUARDED_BY(mutex_);
+  RecentKeys accepted_ ABSL_GUARDED_BY(mutex_);
   std::map<std::string, std::vector<Waiter>> waiting_ ABSL_GUARDED_BY(mutex_);
   std::multiset<std::string> waiting_hosts_ ABSL_GUARDED_BY(mutex_);
 };
