@@ -32,6 +32,7 @@ PARTS = {
     "data-fuzzer": "tests/fuzz/run",
     "memory": ". tools/lib/common.sh; run_bazel test //tests/integration:memory_test "
               "--test_env=CONCLAVE_FULL_SIZE=1 --test_filter=HostileUserTest --test_timeout=3600",
+    "leaks": 'tests/leaks/run --dir "$OUTPUT"',
     "model": "tests/model/run",
     "simulation": "tools/simulate --seeds 1000",
     "link-simulation": "tools/simulate --link --seeds 200",

@@ -113,6 +113,17 @@ def _unpack(archive, directory):
     archive.unlink()
 
 
+def conclave_client(directory):
+    """Installs the Python client of this source tree below `directory`. Returns a directory for Python's
+    search path."""
+    # pip writes into the source directory, so it gets a copy.
+    for folder in ("client/python", "proto"):
+        shutil.copytree(Path(__file__).resolve().parents[3] / folder, directory / "source" / folder)
+    _pip(directory, "install", "--no-build-isolation", "--no-deps", "--no-index", "--target", "python",
+         "./source/client/python")
+    return directory / "python"
+
+
 def protocol_packages():
     """Returns a directory for Python's search path with the codec kio and with confluent-kafka."""
     return _cached(

@@ -1,13 +1,11 @@
 """The client libraries of the soak, and what each of them can do."""
 
 import dataclasses
-import shutil
 import sys
 from pathlib import Path
 from typing import Callable
 
 import install
-from machines.system import run
 from programs import java
 
 _ROOT = Path(__file__).resolve().parents[3]
@@ -34,12 +32,7 @@ def _python(packages, driver):
 
 
 def _conclave_python(directory):
-    # pip writes into the source directory.
-    for folder in ("client/python", "proto"):
-        shutil.copytree(_ROOT / folder, directory / "source" / folder)
-    run(sys.executable, "-m", "pip", "install", "--no-build-isolation", "--no-deps", "--no-index",
-        "--target", directory / "python", directory / "source/client/python")
-    return _python(directory / "python", "conclave_python.py")
+    return _python(install.conclave_client(directory), "conclave_python.py")
 
 
 def _java(_):

@@ -2,7 +2,6 @@
 brokers in three racks show. They must continue while that broker is dead, and return to it."""
 
 import functools
-import shutil
 import sys
 import time
 from pathlib import Path
@@ -16,7 +15,6 @@ from table import SKIPPED
 from waiting import wait_until
 
 _HERE = Path(__file__).parent
-_ROOT = _HERE.parents[3]
 # The broker in the rack of the consumers. The harness needs broker 1 for its own requests.
 _NEAR = 3
 _PARTITIONS = 3
@@ -46,14 +44,7 @@ def _command_in_group(session, cluster, topic):
 
 
 def _python(session, cluster, topic):
-    # pip writes into the source directory, so it gets a copy.
-    work = session.new_directory("python")
-    for folder in ("client/python", "proto"):
-        shutil.copytree(_ROOT / folder, work / folder)
-    session.programs.output([sys.executable, "-m", "pip", "install", "--no-build-isolation",
-                             "--no-deps", "--no-index", "--target", work / "installed",
-                             work / "client/python"])
-    return ["env", f"PYTHONPATH={work / 'installed'}", sys.executable,
+    return ["env", f"PYTHONPATH={install.conclave_client(session.new_directory('python'))}", sys.executable,
             _HERE / "read_with_conclave.py", cluster.grpc_bootstrap, topic, cluster.racks[_NEAR]]
 
 

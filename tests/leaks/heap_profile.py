@@ -1,0 +1,32 @@
+"""Reads the heap profiles of jemalloc. A profile is a sample of the allocations that are still in use."""
+
+import math
+import re
+
+from cluster_base import output_of
+
+
+def malloc_options(directory):
+    """Returns the value of MALLOC_CONF with which a process samples one allocation in 8 KiB, and writes
+    a profile into `directory` whenever it has allocated another 16 MiB."""
+    return f"prof:true,lg_prof_sample:13,lg_prof_interval:24,prof_prefix:{directory}/heap"
+
+
+def profiles_of(directory, pid):
+    """Returns the profiles of a process, oldest first. The process may still be writing the last one."""
+    return sorted(directory.glob(f"heap.{pid}.*.heap"), key=lambda it: int(it.name.split(".")[2]))
+
+
+def bytes_in_use(text):
+    """Estimates the size of the heap from the text of a profile, as jeprof does."""
+    interval, total = int(re.match(r"heap_v2/(\d+)", text)[1]), 0
+    for found in re.finditer(r"(?m)^@.*\n +t\*: (\d+): (\d+)", text):
+        count, size = map(int, found.groups())
+        if count > 0:
+            total += size / (1 - math.exp(-size / count / interval))
+    return total
+
+
+def describe_growth(program, earlier, later):
+    """Returns a table of the functions whose allocations have grown between two profiles."""
+    return output_of("jeprof", "--text", "--cum", "--show_bytes", f"--base={earlier}", program, later)
