@@ -152,7 +152,8 @@ void DamagedLogRepairer::DeleteReplacedLogs() {
     const Partition* partition = image_.FindPartition(id);
     // If the metadata has only forgotten the partition, this log may be its last copy.
     if (partition == nullptr) return image_.purged_topics().Contains(id.topic);
-    if (!partition->HasReplica(self_)) return true;
+    // The mark ends when this replica is in sync, so the fate of the log must be decided now.
+    if (!partition->HasReplica(self_) || partition->WasNotCompared(self_)) return true;
     if (!shard_.IsAssigned(id, partition)) return partition->InIsr(self_);
     const Replica* replica = parts_.partitions.FindReplica(id);
     return partition->InIsr(self_) && replica != nullptr && !replica->damage();

@@ -128,6 +128,18 @@ TEST_F(DamagedLogRepairerTest, KeepsTheDamagedLogUntilThisReplicaIsInSyncAgain) 
   EXPECT_EQ(world_.directory->ListQuarantine(DataDirectory::Quarantine::kDamaged)->size(), 0u);
 }
 
+TEST_F(DamagedLogRepairerTest, KeepsTheOldLogForGoodIfALeaderWasElectedWithoutIt) {
+  logs_.SetJudge(std::bind_front(&PartitionRemover::FateOfDeleted, &remover_));
+  OpenDamagedLog();
+  Repair(State(2, {2}));
+  Partition elected = State(2, {2});
+  elected.not_compared = {BrokerId(1)};
+  Apply(BatchOf().Change(PartitionWorld::Id(0).topic, 0, elected));
+  repair_.DeleteReplacedLogs();
+  world_.RunFor(Duration::Seconds(1));
+  EXPECT_EQ(world_.directory->ListQuarantine(DataDirectory::Quarantine::kStray)->size(), 1u);
+}
+
 TEST_F(DamagedLogRepairerTest, KeepsTheOldLogForGoodIfTheIncompleteCopyIsElected) {
   logs_.SetJudge(std::bind_front(&PartitionRemover::FateOfDeleted, &remover_));
   OpenDamagedLog();

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/data/config/topic_config.h"
+#include "common/data/feature/release.h"
 #include "common/data/metadata/demotion.h"
 #include "common/data/metadata/offsets_topic.h"
 #include "controller/core/base/broker_names.h"
@@ -180,12 +181,15 @@ std::optional<BrokerId> LeadershipPlan::FurthestCandidate(const PartitionId& id,
   // This election may lose records, so it waits until the topic is undeleted.
   if (image_.FindTopicIncludingDeleted(id.topic)->deletion && !FurthestHasAllRecords(partition))
     return std::nullopt;
+  const std::vector<BrokerId> candidates = AwaitsFirstElection(image_, partition)
+                                               ? RecoveryCandidates(partition, MinimumOf(id))
+                                               : partition.stopped_uncleanly;
   std::optional<BrokerId> furthest;
   std::optional<ReplicaEnd> greatest;
   for (const BrokerId broker : partition.InAssignmentOrder(partition.stopped_uncleanly)) {
     const auto end = reports_.EndOf(broker, id);
     if (!IsEligible(broker, partition) || !end) return std::nullopt;
-    if (greatest && *end <= *greatest) continue;
+    if (std::ranges::count(candidates, broker) == 0 || (greatest && *end <= *greatest)) continue;
     greatest = end;
     furthest = broker;
   }
@@ -237,7 +241,8 @@ std::optional<BrokerId> LeadershipPlan::UncleanCandidate(const PartitionId& id,
       best = broker;
     }
   }
-  if (best) return best;
+  const auto best_end = best ? reports_.EndOf(*best, id) : std::nullopt;
+  if (best) return added && best_end && best_end < reports_.EndOf(*added, id) ? added : best;
   return damaged ? damaged : added;
 }
 
@@ -250,6 +255,13 @@ void LeadershipPlan::SetUncleanLeader(const PartitionId& id, BrokerId leader, st
   for (const PartitionReplica& replica : partition.replicas) others.push_back(replica.broker);
   for (const BrokerId broker : compared) Erase(others, broker);
   AddNotCompared(partition, std::move(others));
+  // A broker that is away may still have a log from before a move. The note can be gone before that
+  // broker returns, so it would delete this log.
+  for (const auto& [other, broker] : image_.brokers()) {
+    if (broker.fenced && !partition.HasReplica(other) && !partition.WasNotCompared(other) &&
+        image_.feature_level() >= kFormerReplicaLevel)
+      partition.not_compared.push_back(other);
+  }
   // The log of the new leader replaces the logs of all other replicas, so none of them is an
   // eligible leader replica any more.
   partition.elr.clear();
@@ -324,7 +336,10 @@ void LeadershipPlan::Elect(const PartitionId& id, const std::string& why_none) {
                       DescribePowerLoss(partition, reports_.power_loss_wait()));
     }
   }
-  partition.leader_epoch = image_.FindPartition(id)->leader_epoch + 1;
+  const Partition& before = *image_.FindPartition(id);
+  partition.leader_epoch = AwaitsFirstElection(image_, before)
+                               ? FirstEpochAfterRecovery(image_, before.leader_epoch)
+                               : before.leader_epoch + 1;
   // After a recovery of the quorum, a log may have an epoch that the metadata has lost.
   for (const PartitionReplica& replica : partition.replicas) {
     const auto end = reports_.EndOf(replica.broker, id);

@@ -27,6 +27,11 @@ void AwaitAllReplicas(Partition& partition) {
   partition.partition_epoch = PartitionEpoch(Skip(partition.partition_epoch.value()));
   // The partition has lost all its complete replicas, so it must still wait for an operator.
   if (partition.isr.empty() && partition.elr.empty() && partition.stopped_uncleanly.empty()) return;
+  // The first election needs to know which replicas were behind; see RecoveryCandidates().
+  for (const PartitionReplica& replica : partition.replicas) {
+    if (!partition.IsElectable(replica.broker) && !partition.WasNotCompared(replica.broker))
+      partition.not_compared.push_back(replica.broker);
+  }
   partition.leader = kNoBroker;
   partition.isr.clear();
   partition.elr.clear();
@@ -90,6 +95,24 @@ bool AwaitsFirstElection(const MetadataImage& image, const Partition& partition)
          partition.leader_epoch.value() % kRecoveryEpochStep == 0;
 }
 
+LeaderEpoch FirstEpochAfterRecovery(const MetadataImage& image, LeaderEpoch epoch) {
+  // The limit leaves room for elections before the epoch at which Skip() takes a larger step.
+  const uint64_t offset =
+      Random(0).Fork(image.history().quorum.ToBytes()).Below(kRecoveryEpochStep * 2 / 5);
+  return LeaderEpoch(epoch.value() / kRecoveryEpochStep * kRecoveryEpochStep + 1 +
+                     static_cast<int32_t>(offset));
+}
+
+std::vector<BrokerId> RecoveryCandidates(const Partition& partition, size_t minimum) {
+  std::vector<BrokerId> in_sync = partition.stopped_uncleanly;
+  std::erase_if(in_sync, [&](BrokerId broker) { return partition.WasNotCompared(broker); });
+  const bool others_could_commit = partition.replicas.size() - in_sync.size() >= minimum;
+  // Under the other flush policies, a replica that was in sync may lack committed records, too.
+  return others_could_commit || partition.flush_policy != v1::FLUSH_POLICY_FSYNC
+             ? partition.stopped_uncleanly
+             : in_sync;
+}
+
 std::string WhyOperatorMustElect(const PartitionId& id, const Partition& partition, size_t minimum,
                                  const ReplicaReports& reports) {
   std::vector<int32_t> lost;
@@ -104,7 +127,10 @@ std::string WhyOperatorMustElect(const PartitionId& id, const Partition& partiti
       newer.push_back(replica.broker.value());
     }
   }
-  if (lost.size() >= minimum ||
+  const bool are_all_behind =
+      std::ranges::all_of(partition.stopped_uncleanly,
+                          [&](BrokerId broker) { return partition.WasNotCompared(broker); });
+  if (lost.size() >= minimum || (!lost.empty() && are_all_behind) ||
       (partition.HasSyncQuorum() && lost.size() + 1 >= partition.replicas.size())) {
     return absl::StrCat(
         "possible loss of acknowledged records: the controller quorum was recovered, and the "

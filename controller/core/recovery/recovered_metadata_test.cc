@@ -3,8 +3,11 @@
 #include <gtest/gtest.h>
 
 #include <cstdint>
+#include <functional>
+#include <vector>
 
 #include "common/base/error/error.h"
+#include "common/data/feature/release.h"
 #include "controller/core/base/partition_note.h"
 #include "controller/core/core_harness.h"
 #include "controller/core/recovery/history_check.h"
@@ -14,7 +17,7 @@ namespace {
 
 class RecoveryTest : public testing::Test, public CoreHarness {
  protected:
-  RecoveryTest() {
+  explicit RecoveryTest(FeatureLevel level = kFirstLevel) : CoreHarness(level) {
     for (const int broker : {1, 2, 3}) Start(broker);
     topic_ = Create("t", {{1, 2, 3}}, {{"unclean.leader.election.enable", "true"}});
     seen_ = core.committed().history();
@@ -26,6 +29,25 @@ class RecoveryTest : public testing::Test, public CoreHarness {
     core.Deactivate();
     core.Restore(*MetadataImage::FromSnapshot(contents->ToSnapshot().SerializeAsString()));
     Activate();
+  }
+  // Changes the partition in the metadata from which the next recovery starts.
+  void EditPartition(const std::function<void(Partition&)>& edit) {
+    MetadataContents contents = core.committed().contents();
+    for (auto& [id, topic] : contents.topics.Edit()) edit(topic.Edit().partitions.Edit(0));
+    core.Deactivate();
+    core.Restore(*MetadataImage::FromSnapshot(contents.ToSnapshot().SerializeAsString()));
+  }
+  void ElectUncleanly() {
+    v1::ElectLeadersRequest request;
+    request.set_type(v1::ELECTION_TYPE_UNCLEAN);
+    request.set_topic("t");
+    Do(core.ElectLeaders(request, now));
+    Commit();
+  }
+  void ExpectFirstLeader(int broker) {
+    EXPECT_EQ(P(topic_).leader, BrokerId(broker));
+    EXPECT_EQ(P(topic_).isr, std::vector{BrokerId(broker)});
+    EXPECT_EQ(P(topic_).leader_epoch.value() / kRecoveryEpochStep, 1);
   }
   void Report(int broker, int32_t epoch, int64_t log_end) {
     v1::BrokerHeartbeat heartbeat = HeartbeatOf(broker);
@@ -49,15 +71,11 @@ class RecoveryTest : public testing::Test, public CoreHarness {
 };
 
 TEST_F(RecoveryTest, APartitionThatHasLostRecordsStillWaitsForAnOperator) {
-  MetadataContents contents = core.committed().contents();
-  for (auto& [id, topic] : contents.topics.Edit()) {
-    Partition& partition = topic.Edit().partitions.Edit(0);
+  EditPartition([](Partition& partition) {
     partition.leader = kNoBroker;
     partition.isr.clear();
     partition.note = "possible loss";
-  }
-  core.Deactivate();
-  core.Restore(*MetadataImage::FromSnapshot(contents.ToSnapshot().SerializeAsString()));
+  });
   Recover();
   for (const int broker : {1, 2, 3}) Report(broker, 0, 10);
   EXPECT_EQ(Show(topic_), "none/1000000 []");
@@ -70,7 +88,7 @@ TEST_F(RecoveryTest, TheReplicaWithTheMostRecordsLeadsOnceAllHaveReported) {
   Report(2, 4, 80);
   EXPECT_EQ(Show(topic_), "none/1000000 []");
   Report(3, 4, 70);
-  EXPECT_EQ(Show(topic_), "2/1000001 [2]");
+  ExpectFirstLeader(2);
   EXPECT_EQ(P(topic_).note, "");
   EXPECT_GT(core.committed().next_producer_id(), ProducerId(1'000'000'000));
 }
@@ -78,13 +96,9 @@ TEST_F(RecoveryTest, TheReplicaWithTheMostRecordsLeadsOnceAllHaveReported) {
 TEST_F(RecoveryTest, AnOperatorElectsTheBestOfTheRemainingReplicasAboveAllTheirEpochs) {
   Recover();
   Report(1, 0, 90);
-  Report(3, 1'000'007, 95);
-  v1::ElectLeadersRequest request;
-  request.set_type(v1::ELECTION_TYPE_UNCLEAN);
-  request.set_topic("t");
-  Do(core.ElectLeaders(request, now));
-  Commit();
-  EXPECT_EQ(Show(topic_), "3/1000008 [3]");
+  Report(3, 1'400'007, 95);
+  ElectUncleanly();
+  EXPECT_EQ(Show(topic_), "3/1400008 [3]");
 }
 
 TEST_F(RecoveryTest, OnlyBrokersThatKnowNothingNewerMayRegister) {
@@ -120,7 +134,7 @@ TEST_F(RecoveryTest, AnEmptyDiskDoesNotWinEvenIfUncleanElectionsAreEnabled) {
   Report(2, 0, 80);
   EXPECT_EQ(P(topic_).note, RecoveryNote());
   Report(3, 0, 90);
-  EXPECT_EQ(Show(topic_), "3/1000001 [3]");
+  ExpectFirstLeader(3);
 }
 
 TEST_F(RecoveryTest, TheFirstBrokerAfterAnUncleanStopDoesNotWinEither) {
@@ -130,7 +144,7 @@ TEST_F(RecoveryTest, TheFirstBrokerAfterAnUncleanStopDoesNotWinEither) {
   Start(1, 2);
   Report(1, 0, 10);
   Report(2, 0, 90);
-  EXPECT_EQ(Show(topic_), "2/1000001 [2]");
+  ExpectFirstLeader(2);
 }
 
 TEST_F(RecoveryTest, NobodyIsElectedIfAllInSyncReplicasMayBeLost) {
@@ -147,6 +161,79 @@ TEST_F(RecoveryTest, NobodyIsElectedIfTheLogsHaveTwoHistories) {
   for (const int broker : {2, 3}) Report(broker, 2, 100);
   EXPECT_EQ(Show(topic_), "none/1000000 []");
   EXPECT_NE(P(topic_).note.find("earlier recovery of the quorum: 1."), std::string::npos);
+}
+
+TEST_F(RecoveryTest, NobodyIsElectedIfOnlyReplicasThatWereBehindAreLeft) {
+  EditPartition([](Partition& partition) { partition.isr = {BrokerId(1)}; });
+  Recover();
+  Start(1, 2, /*generation=*/1);
+  for (const int broker : {2, 3}) Report(broker, 0, 10);
+  EXPECT_EQ(Show(topic_), "none/1000000 []");
+  EXPECT_NE(P(topic_).note.find("lost or damaged: 1."), std::string::npos);
+}
+
+TEST_F(RecoveryTest, AReplicaThatWasBehindDoesNotWinByItsEpoch) {
+  EditPartition([](Partition& partition) { partition.isr = {BrokerId(1), BrokerId(3)}; });
+  Recover();
+  Report(1, 0, 60);
+  Report(2, 1, 11);
+  Report(3, 0, 59);
+  ExpectFirstLeader(1);
+  EXPECT_TRUE(P(topic_).WasNotCompared(BrokerId(2)));
+}
+
+TEST_F(RecoveryTest, ReplicasThatWereBehindCountIfTheyCouldHaveCommitted) {
+  EditPartition([](Partition& partition) { partition.isr = {BrokerId(1)}; });
+  Recover();
+  Report(1, 0, 60);
+  for (const int broker : {2, 3}) Report(broker, 1, 90);
+  ExpectFirstLeader(2);
+}
+
+TEST_F(RecoveryTest, AnOperatorElectsAReplicaThatIsBeingAddedIfItHasTheMostRecords) {
+  EditPartition([](Partition& partition) { partition.adding = {BrokerId(3)}; });
+  Recover();
+  Report(2, 0, 10);
+  Report(3, 0, 510);
+  ElectUncleanly();
+  ExpectFirstLeader(3);
+}
+
+class FormerReplicaTest : public RecoveryTest {
+ protected:
+  FormerReplicaTest() : RecoveryTest(kFormerReplicaLevel) {}
+};
+
+TEST_F(FormerReplicaTest, AnUncleanElectionTellsAllAbsentBrokersToKeepTheirOldLogs) {
+  Start(4);
+  Recover();
+  Report(1, 0, 10);
+  ElectUncleanly();
+  EXPECT_TRUE(P(topic_).WasNotCompared(BrokerId(4)));
+}
+
+TEST_F(RecoveryTest, TwoRecoveriesFromOneSourceUseDifferentLeaderEpochs) {
+  const std::string source = core.committed().contents().ToSnapshot().SerializeAsString();
+  std::vector<int32_t> epochs;
+  for (int i = 0; i < 2; ++i) {
+    core.Deactivate();
+    core.Restore(*MetadataImage::FromSnapshot(source));
+    Recover();
+    for (const int broker : {1, 2, 3}) Report(broker, 0, 10);
+    epochs.push_back(P(topic_).leader_epoch.value());
+  }
+  EXPECT_GT(std::abs(epochs[0] - epochs[1]), 100);
+}
+
+TEST_F(RecoveryTest, AnAddedPartitionSkipsTheEpochsOfALostOne) {
+  Recover();
+  for (const int broker : {1, 2, 3}) Report(broker, 0, 10);
+  v1::CreatePartitionsRequest request;
+  request.set_topic("t");
+  request.set_partitions(2);
+  Do(core.CreatePartitions(request, now));
+  Commit();
+  EXPECT_GT(P(topic_, 1).leader_epoch, LeaderEpoch(kRecoveryEpochStep));
 }
 
 TEST_F(RecoveryTest, TwoRecoveriesFromOneSourceUseDifferentProducerIds) {

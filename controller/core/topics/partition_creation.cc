@@ -9,10 +9,12 @@
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/config/topic_config.h"
+#include "common/data/metadata/history_mark.h"
 #include "common/data/metadata/topic_name.h"
 #include "controller/core/base/batch_builder.h"
 #include "controller/core/base/unknown_topic.h"
 #include "controller/core/placement/placement.h"
+#include "controller/core/recovery/recovered_metadata.h"
 #include "controller/core/topics/creation_limits.h"
 
 namespace conclave::controller {
@@ -147,11 +149,15 @@ absl::StatusOr<Change<v1::CreatePartitionsResponse>> CreatePartitions(
   DirectoryChooser directories(image, reports);
   BatchBuilder builder(now.wall);
   for (size_t i = 0; i < added; ++i) {
+    Partition partition = NewPartition(image, reports, placed[i], !request.assignments().empty(),
+                                       topic->configs, directories);
+    // A recovery or a restore may have lost an earlier partition with this number. Its logs and its
+    // committed offsets must not fit the new one.
+    if (first.leader_epoch >= LeaderEpoch(kRecoveryEpochStep))
+      partition.leader_epoch = FirstEpochAfterRecovery(image, first.leader_epoch);
     v1::MetadataRecord record;
     *record.mutable_partition() =
-        ToRecord({topic->id, PartitionIndex(static_cast<int32_t>(present + i))},
-                 NewPartition(image, reports, placed[i], !request.assignments().empty(),
-                              topic->configs, directories));
+        ToRecord({topic->id, PartitionIndex(static_cast<int32_t>(present + i))}, partition);
     builder.Add(std::move(record));
   }
   change.batches = builder.Take();

@@ -81,6 +81,8 @@ void PrintPlan(const QuorumRecovery& recovery, std::ostream& out) {
     out << "WARNING: this metadata has no topics. You probably need --from-broker.\n";
   }
   out << "What may be lost: all topics, partitions, settings and reassignments that it lacks.\n"
+         "Deleted users, old passwords and revoked ACLs can RETURN; check 'conclave user list' and "
+         "'conclave acl list'.\n"
          "A broker that knows such a change stays fenced and keeps its logs.\n"
          "A broker that was down during such a change joins, and old retention settings can then "
          "DELETE its records.\n"
@@ -216,7 +218,8 @@ int PlanAcceptance(const Globals& globals, AdminSession& session, const StoredMe
   PrintDirectory(stored, out);
   out << "\nThe broker will use the metadata of quorum " << quorum
       << " instead.\nIt will move the logs that this metadata does not assign to it into stray/, "
-         "and not serve them.\n";
+         "and not serve them.\nIt will also use the users and ACLs of that quorum. Repeat the "
+         "revocations and password changes that it lacks.\n";
   const std::string replicas =
       stored.image.ok()
           ? UnassignedReplicas(*stored.image, BrokerId(stored.identity.node_id), *topics, *deleted)
