@@ -15,6 +15,7 @@
 #include "common/base/error/error.h"
 #include "common/data/config/deleted_topic_policy.h"
 #include "common/data/feature/release.h"
+#include "common/data/identity/identity.h"
 #include "common/data/metadata/topic.h"
 #include "common/network/rpc/replication_payloads.h"
 
@@ -22,6 +23,15 @@ namespace conclave::broker {
 namespace {
 
 constexpr uint64_t kLogsAreOpen = 1;
+
+// Open files stay readable after their removal, so an idle log would not notice it.
+absl::Status CheckNotEmptied(FileSystem& fs, const std::string& directory) {
+  const std::string path = JoinPath(directory, kIdentityFileName);
+  if (fs.Exists(path).value_or(true)) return absl::OkStatus();
+  return MakeError(v1::STORAGE_ERROR, "the file ", path,
+                   " is gone, so somebody has emptied or unmounted the data directory. Mount it "
+                   "again, or treat the disk as lost");
+}
 
 }  // namespace
 
@@ -421,6 +431,9 @@ void ReplicaManager::EverySecond() {
   opener_.tail_budget().Tick();
   opener_.space().Refresh();
   if (!opener_.space().failure().ok()) return run_state_.Fail(opener_.space().failure());
+  if (const absl::Status present = CheckNotEmptied(environment_.fs, directory_->path());
+      !present.ok())
+    return run_state_.Fail(present);
   opener_.write_failures().Expire(environment_.executor.clock().Now());
   if (!opener_.set_aside().entries().empty()) RefreshSetAside();
   if (!opener_.space().Check().ok()) {

@@ -294,6 +294,7 @@ void ControllerNode::AddMetrics(MetricSamples& samples) const {
 void ControllerNode::OnWatchTimer() {
   if (failed_) return;
   disk_.Refresh(raft_->RunningWriteTime());
+  if (const absl::Status present = disk_.CheckNotEmptied(); !present.ok()) return Fail(present);
   const MonotonicTime now = executor_.clock().Now();
   if (leaderless_since_ && now - *leaderless_since_ >= config_.election_timeout_max) {
     const bool waits = raft_->core().waits_for_all_voters();

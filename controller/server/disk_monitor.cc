@@ -3,6 +3,8 @@
 #include <glog/logging.h>
 
 #include "absl/strings/str_cat.h"
+#include "common/base/error/error.h"
+#include "common/data/identity/identity.h"
 
 namespace conclave::controller {
 
@@ -14,8 +16,20 @@ void DiskMonitor::Refresh(Duration running_write) {
       << Problem(absl::OkStatus())
       << ". Check the disk, because this controller cannot store any change until the write ends";
   if (std::exchange(is_reading_, true)) return;
-  background_.Post(
-      [this] { executor_.Post([this, free = fs_.FreeBytes(directory_)] { OnRead(free); }); });
+  background_.Post([this] {
+    const bool has_identity = fs_.Exists(JoinPath(directory_, kIdentityFileName)).value_or(true);
+    executor_.Post([this, has_identity, free = fs_.FreeBytes(directory_)] {
+      has_identity_ = has_identity;
+      OnRead(free);
+    });
+  });
+}
+
+absl::Status DiskMonitor::CheckNotEmptied() const {
+  if (has_identity_) return absl::OkStatus();
+  return MakeError(v1::STORAGE_ERROR, "the file ", JoinPath(directory_, kIdentityFileName),
+                   " is gone, so somebody has emptied or unmounted the data directory. Mount it "
+                   "again, or treat the controller's disk as lost");
 }
 
 void DiskMonitor::OnRead(const absl::StatusOr<uint64_t>& free) {

@@ -38,6 +38,9 @@ class DiskMonitor {
   std::optional<uint64_t> free_bytes() const { return free_bytes_; }
   bool IsFull() const { return free_bytes_ && *free_bytes_ < kMinFreeBytes; }
   bool Hangs() const { return running_write_ >= kMaxWriteTime; }
+  // Returns an error if somebody has removed the files of the directory. The controller must then
+  // end, because it would confirm changes that exist only in its open files.
+  absl::Status CheckNotEmptied() const;
   // Describes the problem of the disk to an operator; empty if there is none. `last_snapshot` is
   // the result of the last attempt to write a snapshot.
   std::string Problem(const absl::Status& last_snapshot) const;
@@ -51,6 +54,7 @@ class DiskMonitor {
   Executor& background_;
   Duration running_write_;
   bool is_reading_ = false;
+  bool has_identity_ = true;
   std::optional<uint64_t> free_bytes_;
   absl::Status read_error_;
 };

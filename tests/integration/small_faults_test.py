@@ -8,6 +8,7 @@ import unittest
 
 import test_main
 from conclave_cluster import CONCLAVE, Cluster, run, wait_until
+from loopback import listens
 
 
 class SmallFaultsTest(unittest.TestCase):
@@ -39,6 +40,15 @@ class SmallFaultsTest(unittest.TestCase):
             self.assertTrue(os.path.isdir(os.path.join(data, "stray", "photos-7")))
             wait_until(lambda: cluster.json("topic", "describe", "damaged")["topics"][0][
                 "partitions"][0]["leader"] == -1, "the damaged partition has no leader")
+
+    def test_an_idle_node_ends_if_its_directory_is_emptied(self):
+        with Cluster(controllers=1, brokers=1, shards=None) as cluster:
+            for name in ("broker-1", "controller-1"):
+                node = cluster.node(name)
+                os.remove(os.path.join(node["data_dir"], "meta.properties"))
+                wait_until(lambda: not listens(node["http"]), f"{name} ends")
+                with open(os.path.join(cluster.dir, name, "log"), encoding="utf-8") as log:
+                    self.assertIn("emptied or unmounted", log.read())
 
     def test_a_lost_directory_is_not_replaced_by_an_empty_log(self):
         with Cluster(controllers=1, brokers=1) as cluster:
