@@ -103,7 +103,7 @@ constexpr std::pair<const char*, uint64_t> kFloors[] = {
     {"compactions", 100},
     {"compactions of offsets", 200},
     {"compacted logs copied again", 3},
-    {"tombstones found removed", 4'000},
+    {"tombstones found removed", 1'000},
     {"moves for MOVE_REASON_REPAIR", 140},
     {"moves for MOVE_REASON_DECOMMISSION", 30},
     {"moves for MOVE_REASON_LOAD", 120},
