@@ -84,8 +84,25 @@ void OffsetCommitHandler::RenewEmptyGroup(GroupRecordWriter& writer,
     writer.SetEmptySince(name, writer.wall());
 }
 
+void OffsetCommitHandler::RenewUnreadOffsets(const std::string& name, Now now) {
+  const Group* group = runtime_.speculative().Find(name);
+  if (group == nullptr || members_.Count(name) > 0) return;
+  std::vector<GroupRecord> records;
+  for (const auto& [partition, offset] : group->offsets) {
+    if (!offset.unread_since) continue;
+    StoredOffset renewed = offset;
+    renewed.unread_since.reset();
+    records.push_back(RecordOfOffset(name, partition, renewed));
+  }
+  if (records.empty()) return;
+  GroupRecordWriter writer = runtime_.NewWriter(now);
+  for (GroupRecord& record : records) writer.Put(std::move(record));
+  runtime_.Finish(writer, {}, now);
+}
+
 void OffsetCommitHandler::StoreOffsets(RequestId request, const v1::CommitOffsetsRequest& commit,
                                        std::optional<int32_t> transaction_number, Now now) {
+  RenewUnreadOffsets(commit.group(), now);
   GroupRecordWriter writer = runtime_.NewWriter(now);
   v1::CommitOffsetsResponse response;
   PartitionSet replaced;

@@ -48,6 +48,8 @@ class OffsetCommitHandler {
                     std::optional<int32_t> transaction_number, Now now);
   // Restarts the retention time for the offsets of a group without members.
   void RenewEmptyGroup(GroupRecordWriter& writer, const std::string& name) const;
+  // Also restarts that time for the offsets whose topics the group's last members did not read.
+  void RenewUnreadOffsets(const std::string& name, Now now);
   absl::Status AdmitCommit(const v1::CommitOffsetsRequest& commit, Now now);
   absl::Status CheckOffset(const v1::CommitOffsetsRequest& commit, const v1::OffsetCommit& offset,
                            PartitionId& partition, std::string& topic) const;

@@ -78,6 +78,19 @@ TEST_F(UnreadOffsetsTest, TheRetentionBeginsWithTheEndOfTheSubscriptionAndSurviv
   EXPECT_EQ(Read("t", 0), 1);
 }
 
+TEST_F(UnreadOffsetsTest, ACommitToTheEmptyGroupRenewsUnreadOffsetsToo) {
+  Subscribe({"t"});
+  WaitDays(6);
+  member.Leave();
+  EXPECT_EQ(harness.CommitResult(harness.Commit("g", "", -1, harness.P("t", 0), 5)), v1::NONE);
+  harness.Wait(Duration::Seconds(2 * 24 * 3600));
+  TestMember next{harness, "g", "next"};
+  next.topics = {"t"};
+  next.Connect();
+  EXPECT_EQ(Read("old", 0), 2);
+  EXPECT_EQ(Read("t", 0), 5);
+}
+
 TEST_F(UnreadOffsetsTest, TheOffsetsOfADeletedTopicWaitForItsUndelete) {
   const TopicId old = harness.P("old", 0).topic;
   bool is_deleted = true;

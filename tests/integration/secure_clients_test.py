@@ -318,6 +318,23 @@ class SecureClientsTest(unittest.TestCase):
             producer.send("revoked", b"3").result()
             self.assertEqual(self.read(consumer, 2), [b"2", b"3"])
 
+    def test_a_member_reads_again_if_its_permission_returns_after_a_rebalance(self):
+        self.cluster.must("topic", "create", "returning", "--partitions", 1)
+        revoked = ("--operation", "read", "--topic", "returning")
+        config = self.add_user("returner", *revoked, "--group", "returners")
+        self.cluster.must("produce", "returning", stdin="before\n")
+        with GroupConsumer(None, "returners", ["returning"], config=config, reset="earliest") as member:
+            self.assertEqual(self.read(member, 1), [b"before"])
+            member.commit()
+            self.cluster.must("acl", "remove", "--user", "returner", *revoked)
+            self.wait_for_brokers()
+            self.cluster.must("topic", "alter", "returning", "--partitions", 2)
+            wait_until(lambda: not member.assignment(), "the member gets an assignment without the topic")
+            self.cluster.must("acl", "add", "--user", "returner", *revoked)
+            self.cluster.must("produce", "returning", "--partition", 1, stdin="after\n")
+            wait_until(lambda: len(member.assignment()) == 2, "the member gets its partitions")
+            self.assertEqual(self.read(member, 1), [b"after"])
+
     def test_python_follows_a_new_certificate(self):
         self.create("signed")
         self.cluster.must("acl", "add", "--user", "after", "--producer", "--topic", "signed")

@@ -8,6 +8,7 @@
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/record/batch_check.h"
+#include "common/data/record/batch_filter.h"
 #include "common/data/record/batch_header.h"
 #include "common/data/record/batch_reader.h"
 #include "common/data/record/record_conversion.h"
@@ -112,7 +113,9 @@ PartitionRead BatchesForKafka(const log::LogRead& read, Offset from,
       left -= static_cast<size_t>(header.size_bytes());
       if (header.count == 0 ||
           (header.base_offset < from && EndsBefore(from, header, read.batches))) {
-        if (left == 0) kept.last_empty_batch = log::AnonymousEmptyBatch(header);
+        // Older versions of Sarama continue just after the base offset of an empty batch.
+        if (left == 0)
+          kept.last_empty_batch = CutEmptyBatch(log::AnonymousEmptyBatch(header), from);
         break;
       }
       run_bytes += static_cast<size_t>(header.size_bytes());

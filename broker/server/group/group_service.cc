@@ -140,6 +140,12 @@ class GroupService::MemberStream : public MessageHandler<v1::MemberMessage> {
   void OnAclsChanged() override {
     if (!has_group_) return;
     if (const absl::Status allowed = CheckGroup(group_); !allowed.ok()) End(allowed);
+    // The coordinator regards the whole assignment as delivered. It sends it again to a new stream.
+    if (!partly_hidden_) return;
+    v1::OwnedPartitions visible = partly_hidden_->whole;
+    topics_.Hide(visible);
+    if (visible.topics_size() > partly_hidden_->visible_topics)
+      End(MakeError(v1::NOT_READY, "the member may read more of its topics now; connect again"));
   }
 
   void OnHalfClose() override {
@@ -155,7 +161,7 @@ class GroupService::MemberStream : public MessageHandler<v1::MemberMessage> {
   }
 
   void Send(v1::CoordinatorMessage message) {
-    if (message.has_assignment()) topics_.Hide(*message.mutable_assignment());
+    if (message.has_assignment()) HideForbiddenTopics(*message.mutable_assignment());
     if (!ended_) stream_->Send(message);
   }
   void End(const absl::Status& why) {
@@ -164,6 +170,20 @@ class GroupService::MemberStream : public MessageHandler<v1::MemberMessage> {
   }
 
  private:
+  // The last assignment, if the member may not see all its topics.
+  struct PartlyHidden {
+    v1::OwnedPartitions whole;
+    int visible_topics;
+  };
+
+  void HideForbiddenTopics(v1::OwnedPartitions& assignment) {
+    v1::OwnedPartitions whole = assignment;
+    topics_.Hide(assignment);
+    partly_hidden_.reset();
+    if (assignment.topics_size() < whole.topics_size())
+      partly_hidden_ = {std::move(whole), assignment.topics_size()};
+  }
+
   // Passes a message or the end of the stream to the scheduler, which keeps their order. Ends the
   // stream with an error if the event has waited too long in the scheduler's queue.
   template <class Event>
@@ -222,6 +242,7 @@ class GroupService::MemberStream : public MessageHandler<v1::MemberMessage> {
   const GroupPermissions topics_;
   std::string group_;
   std::weak_ptr<GroupCoordinatorDriver> driver_;
+  std::optional<PartlyHidden> partly_hidden_;
   bool has_group_ = false;
   bool ended_ = false;
 };
