@@ -24,13 +24,17 @@ namespace {
 
 constexpr uint64_t kLogsAreOpen = 1;
 
-// Open files stay readable after their removal, so an idle log would not notice it.
-absl::Status CheckNotEmptied(FileSystem& fs, const std::string& directory) {
-  const std::string path = JoinPath(directory, kIdentityFileName);
-  if (fs.Exists(path).value_or(true)) return absl::OkStatus();
-  return MakeError(v1::STORAGE_ERROR, "the file ", path,
-                   " is gone, so somebody has emptied or unmounted the data directory. Mount it "
-                   "again, or treat the disk as lost");
+// Fails the directory when its identity file disappears. Open files stay readable after their
+// removal, so an idle log would not notice that somebody has emptied the directory.
+void WatchIdentityFile(FileSystem& fs, const std::string& path, Executor& executor,
+                       ShardRunState& run_state) {
+  executor.PostAfter(Duration::Seconds(1), [&fs, path, &executor, &run_state] {
+    if (run_state.has_failed()) return;
+    if (fs.Exists(path).value_or(true)) return WatchIdentityFile(fs, path, executor, run_state);
+    run_state.Fail(MakeError(v1::STORAGE_ERROR, "the file ", path,
+                             " is gone, so somebody has emptied or unmounted the data directory. "
+                             "Mount it again, or treat the disk as lost"));
+  });
 }
 
 }  // namespace
@@ -201,6 +205,9 @@ void ReplicaManager::Recover(std::function<void()> done,
   if (status.ok()) status = directory_->RemoveCleanStop();
   if (!status.ok()) return run_state_.Fail(status);
   EverySecond();
+  const std::string identity = JoinPath(directory_->path(), kIdentityFileName);
+  if (environment_.fs.Exists(identity).value_or(false))
+    WatchIdentityFile(environment_.fs, identity, environment_.executor, run_state_);
   lease_.Start();
   RefreshSetAside();
   retention_timer_.Start();
@@ -431,9 +438,6 @@ void ReplicaManager::EverySecond() {
   opener_.tail_budget().Tick();
   opener_.space().Refresh();
   if (!opener_.space().failure().ok()) return run_state_.Fail(opener_.space().failure());
-  if (const absl::Status present = CheckNotEmptied(environment_.fs, directory_->path());
-      !present.ok())
-    return run_state_.Fail(present);
   opener_.write_failures().Expire(environment_.executor.clock().Now());
   if (!opener_.set_aside().entries().empty()) RefreshSetAside();
   if (!opener_.space().Check().ok()) {

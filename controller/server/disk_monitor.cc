@@ -20,13 +20,14 @@ void DiskMonitor::Refresh(Duration running_write) {
     const bool has_identity = fs_.Exists(JoinPath(directory_, kIdentityFileName)).value_or(true);
     executor_.Post([this, has_identity, free = fs_.FreeBytes(directory_)] {
       has_identity_ = has_identity;
+      had_identity_ = had_identity_ || has_identity;
       OnRead(free);
     });
   });
 }
 
 absl::Status DiskMonitor::CheckNotEmptied() const {
-  if (has_identity_) return absl::OkStatus();
+  if (has_identity_ || !had_identity_) return absl::OkStatus();
   return MakeError(v1::STORAGE_ERROR, "the file ", JoinPath(directory_, kIdentityFileName),
                    " is gone, so somebody has emptied or unmounted the data directory. Mount it "
                    "again, or treat the controller's disk as lost");

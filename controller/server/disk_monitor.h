@@ -54,7 +54,8 @@ class DiskMonitor {
   Executor& background_;
   Duration running_write_;
   bool is_reading_ = false;
-  bool has_identity_ = true;
+  bool had_identity_ = false;
+  bool has_identity_ = false;
   std::optional<uint64_t> free_bytes_;
   absl::Status read_error_;
 };
