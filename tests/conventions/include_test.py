@@ -41,7 +41,7 @@ CORES = {
     "controller/core/recovery": [r"controller/core/(recovery|base)/.*\.h"],
     "controller/core/placement": [r"controller/core/(placement|base)/.*\.h"],
     "controller/core/leadership": [r"controller/core/(leadership|placement|recovery|base)/.*\.h"],
-    "controller/core/topics": [r"controller/core/(topics|leadership|placement|base)/.*\.h"],
+    "controller/core/topics": [r"controller/core/(topics|leadership|placement|recovery|base)/.*\.h"],
     "controller/core/brokers": [r"controller/core/(brokers|leadership|placement|base)/.*\.h"],
     "controller/core/health": [r"controller/core/(health|base)/.*\.h"],
     "controller/balance": [r"controller/(balance|core)/.*\.h"],
