@@ -149,11 +149,8 @@ void ConsumerHeartbeatAdapter::Respond(StreamId stream, const absl::Status& stat
     response.set_member_epoch(message->member_epoch());
     response.set_heartbeat_interval_ms(
         static_cast<int32_t>(IntervalOf(call.group, message->member_id()).milliseconds()));
-    // The broker hides the topics of a pattern that the member may not describe. A new permission
-    // changes no epoch, so such a member gets its assignment in each response.
-    const Member* member = coordinator_.committed().FindMember(call.group, message->member_id());
-    const bool has_pattern = member != nullptr && !member->description->topic_pattern.empty();
-    if (call.is_complete || has_pattern || message->member_epoch() != call.member_epoch) {
+    if (call.is_complete || coordinator_.config().repeats_assignments ||
+        message->member_epoch() != call.member_epoch) {
       *response.mutable_assignment() = message->assignment();
     }
   }

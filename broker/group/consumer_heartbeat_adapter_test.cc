@@ -164,16 +164,16 @@ TEST_F(ConsumerHeartbeatAdapterTest, APatternFollowsTheTopicsWithoutCommittingOf
   EXPECT_TRUE(harness.coordinator->committed().Find("g")->offsets.empty());
 }
 
-TEST_F(ConsumerHeartbeatAdapterTest, OnlyAMemberWithAPatternAlwaysGetsItsAssignment) {
+TEST_F(ConsumerHeartbeatAdapterTest, OnlyABrokerThatChecksPermissionsRepeatsAssignments) {
   a.Poll();
   a.Poll();
   EXPECT_FALSE(a.last.has_assignment());
-  v1::ConsumerHeartbeatRequest request = a.Request();
-  request.set_topic_pattern("t.*");
-  a.Send(request);
-  a.Acknowledge();
-  a.Poll();
-  EXPECT_EQ(a.last.assignment().topics_size(), 1);
+  CoordinatorHarness secured({.repeats_assignments = true});
+  secured.SetTopic("t", 2);
+  PollingMember member{secured, "a"};
+  member.Poll();
+  member.Poll();
+  EXPECT_EQ(member.last.assignment().topics_size(), 1);
 }
 
 TEST_F(ConsumerHeartbeatAdapterTest, AnOlderEpochMayCommitOnlyItsOwnPartitions) {

@@ -44,6 +44,9 @@ struct CoordinatorConfig {
   // Returns the session timeout from the group's own settings (consumer.session.timeout.ms), if it
   // has one. The function may be empty.
   std::function<std::optional<Duration>(const std::string&)> session_timeout_of_group = nullptr;
+  // If true, Kafka's consumers get their assignment with each heartbeat. A broker that checks
+  // permissions needs this, because it hides forbidden topics, and a permission may return.
+  bool repeats_assignments = false;
   // The heartbeat interval of Kafka's KIP-848 consumers (Kafka:
   // group.consumer.heartbeat.interval.ms). librdkafka also uses it as the timeout of a heartbeat,
   // so it must be long enough for a login.

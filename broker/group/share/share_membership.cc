@@ -154,7 +154,9 @@ v1::ShareHeartbeatResponse ShareMembership::ResponseTo(
     interval = member->assignment.empty() ? std::min(interval, longest) : longest;
   }
   response.set_heartbeat_interval_ms(static_cast<int32_t>(interval.milliseconds()));
-  if (heartbeat.has_topics() || response.member_epoch() != heartbeat.member_epoch())
+  const bool repeats =
+      runtime_.config().repeats_assignments && !member->subscription->reads_all_partitions;
+  if (heartbeat.has_topics() || repeats || response.member_epoch() != heartbeat.member_epoch())
     *response.mutable_assignment() = AssignmentOf(*member, runtime_.topics());
   return response;
 }

@@ -19,6 +19,7 @@
 #include "common/base/error/status_macros.h"
 #include "common/base/executor/future_group.h"
 #include "common/data/config/group_config.h"
+#include "common/data/config/security_config.h"
 #include "common/network/rpc/group_methods.h"
 #include "common/network/rpc/peer_methods.h"
 #include "common/network/rpc/replication_methods.h"
@@ -260,6 +261,7 @@ GroupService::GroupService(const BrokerConfig& config, const Random& random,
       share_monitor_(peers, std::bind_front(&GroupService::Images, this),
                      std::bind_front(&GroupService::FindProgress, this)) {
   config_.self = replicas.self();
+  config_.repeats_assignments = config.security.mode() == SecurityConfig::Mode::kEnforced;
   config_.feature_level = [&replicas] { return replicas.image().feature_level(); };
   config_.session_timeout_of_group = [&replicas](const std::string& group) {
     return SessionTimeoutOfGroup(replicas.image().ConfigsOfGroup(group));
