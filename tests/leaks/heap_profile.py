@@ -1,5 +1,6 @@
 """Reads the heap profiles of jemalloc. A profile is a sample of the allocations that are still in use."""
 
+import collections
 import math
 import re
 
@@ -27,6 +28,12 @@ def bytes_in_use(text):
     return total
 
 
-def describe_growth(program, earlier, later):
-    """Returns a table of the functions whose allocations have grown between two profiles."""
-    return output_of("jeprof", "--text", "--cum", "--show_bytes", f"--base={earlier}", program, later)
+def growth_by_function(program, earlier, later):
+    """Returns a Counter with the bytes by which the heap has grown between two profiles. Its keys name
+    the innermost functions of Conclave that have allocated them."""
+    growth = collections.Counter()
+    for line in output_of("jeprof", "--collapsed", "--show_bytes", f"--base={earlier}", program, later).splitlines():
+        stack, _, size = line.rpartition(" ")
+        frames = [re.sub(r"\(anonymous namespace\)::|[(<].*", "", it) for it in reversed(stack.split(";"))]
+        growth[", called by ".join([it for it in frames if it.startswith("conclave::")][:2]) or "a library"] += int(size)
+    return growth

@@ -100,7 +100,8 @@ class Run:
         for text, problem in results:
             print(f"{text}  FAILED: {problem}" if problem else text, flush=True)
         for node in self._nodes:
-            (self._directory / f"{node.name}.growth.txt").write_text(node.describe_heap_growth())
+            (self._directory / f"{node.name}.growth.txt").write_text(
+                "".join(f"{size:9} bytes  {function}\n" for function, size in node.heap_growth.most_common()))
         print(f"The files {self._directory}/*/*.growth.txt show where each heap has grown.")
         failed = sum(problem is not None for _, problem in results)
         print(f"{len(results) - failed} passed, {failed} failed")

@@ -1,15 +1,19 @@
 """Follows what one node uses, and judges whether that stays level."""
 
 import collections
+import functools
 import os
 from pathlib import Path
 
-from heap_profile import bytes_in_use, describe_growth, profiles_of
+from heap_profile import bytes_in_use, growth_by_function, profiles_of
 
 # The growth during the second half of a run that counts as a leak. The resident memory also contains
 # free memory and the stacks of threads. gRPC adds a thread now and then after a peak.
 LIMITS = {"heap KiB": 512, "resident KiB": 4096, "files": 10, "threads": 4}
 _PERIODS = 8
+# These buffers have a fixed size, but need hours to reach it: RocksDB's write buffer of 8 MiB, and the
+# last 1 MiB of the node's log. Their growth does not count.
+_SLOW_BUFFERS = ("RocksDbLogStorage::Impl::Append", "ServerLogSink::Add")
 
 # `share` is the part of the run that has passed, from 0 to 1.
 Sample = collections.namedtuple("Sample", "share value profile")
@@ -47,11 +51,18 @@ class NodeUsage:
         if not earlier or not later:
             return "has too few samples; choose a longer run"
         growth = later.value - earlier.value
+        if resource == "heap KiB":
+            growth -= sum(size for function, size in self.heap_growth.items()
+                          if any(it in function for it in _SLOW_BUFFERS)) // 1024
         return f"has grown by {growth}, and the limit is {LIMITS[resource]}" if growth > LIMITS[resource] else None
 
-    def describe_heap_growth(self):
+    @functools.cached_property
+    def heap_growth(self):
+        """The result of growth_by_function() for the second half. Read it after the last sample."""
         earlier, later = self._compared("heap KiB")
-        return describe_growth(self._program, earlier.profile, later.profile) if earlier and later else ""
+        if not earlier or not later:
+            return collections.Counter()
+        return growth_by_function(self._program, earlier.profile, later.profile)
 
     def _compared(self, resource):
         floors = self.floors(resource)
