@@ -255,8 +255,8 @@ void LeadershipPlan::SetUncleanLeader(const PartitionId& id, BrokerId leader, st
   for (const PartitionReplica& replica : partition.replicas) others.push_back(replica.broker);
   for (const BrokerId broker : compared) Erase(others, broker);
   AddNotCompared(partition, std::move(others));
-  // A broker that is away may still have a log from before a move. The note can be gone before that
-  // broker returns, so it would delete this log.
+  // A fenced broker may still have a log from before a move, and must keep it. The partition's note
+  // would tell it so, but a later election clears the note.
   for (const auto& [other, broker] : image_.brokers()) {
     if (broker.fenced && !partition.HasReplica(other) && !partition.WasNotCompared(other) &&
         image_.feature_level() >= kFormerReplicaLevel)

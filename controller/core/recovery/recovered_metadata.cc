@@ -96,7 +96,7 @@ bool AwaitsFirstElection(const MetadataImage& image, const Partition& partition)
 }
 
 LeaderEpoch FirstEpochAfterRecovery(const MetadataImage& image, LeaderEpoch epoch) {
-  // The limit leaves room for elections before the epoch at which Skip() takes a larger step.
+  // The offset stays well below half a step, so that the next recovery skips only one step.
   const uint64_t offset =
       Random(0).Fork(image.history().quorum.ToBytes()).Below(kRecoveryEpochStep * 2 / 5);
   return LeaderEpoch(epoch.value() / kRecoveryEpochStep * kRecoveryEpochStep + 1 +
