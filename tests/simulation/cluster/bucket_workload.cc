@@ -87,7 +87,9 @@ void BucketWorkload::BeginOutage() {
   cluster_.plane().bucket().SetFilter([](const bucket::BucketRequest&) {
     return bucket::BucketError(bucket::Failure::kUnavailable, "the store is down");
   });
-  Later(Duration::Seconds(12), [this] { cluster_.plane().bucket().SetFilter(nullptr); });
+  constexpr Duration kLongestOutage = Duration::Seconds(12);
+  cluster_.SetStoreOutageEnd(cluster_.scheduler().now() + kLongestOutage);
+  Later(kLongestOutage, [this] { cluster_.plane().bucket().SetFilter(nullptr); });
 }
 
 void BucketWorkload::End() {

@@ -53,6 +53,9 @@ class Cluster {
   // Lets RunUntil() also check another cluster that has the same scheduler. A violation in either
   // cluster then ends the runs of both.
   void RunWith(Cluster& other) { other_ = &other; }
+  // The latest time at which the last outage of the bucket's store can end.
+  MonotonicTime store_outage_end() const { return store_outage_end_; }
+  void SetStoreOutageEnd(MonotonicTime end) { store_outage_end_ = end; }
 
   // Creates a topic and waits until every partition has an active leader. Returns "" or the reason
   // for a failure.
@@ -171,6 +174,7 @@ class Cluster {
 
   Random random_;
   Cluster* other_ = nullptr;
+  MonotonicTime store_outage_end_;
   std::vector<Rotten> rotten_;
   std::map<std::string, TopicId> acknowledged_in_;
   control_sim::ControlPlane plane_;

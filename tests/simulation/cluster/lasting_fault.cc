@@ -95,6 +95,10 @@ void LastingFault::BreakNode(const std::string& topic, const std::vector<std::st
          // A controller uses its disk only when the metadata changes.
          cluster_.AlterLater(topic, {{"preallocate", "true"}});
        }}};
+  // Unlike a real broker, a simulated one recompresses on a thread of its disk. A hang would stop
+  // its appends before they reach the disk, so no sync would reveal the hang.
+  if (is_broker && plane_.FindReplica(node_, cluster_.IdOf(topic, 0))->config().compression)
+    faults.pop_back();
   if (is_broker) {
     faults.emplace_back("cannot write", [&] { plane_.DiskOf(node_, disk).FailAppendsTo(".log"); });
     faults.emplace_back("has a full disk", [&] { plane_.DiskOf(node_, disk).SetCapacity(0); });

@@ -59,13 +59,15 @@ Future<bool> KafkaCommittedReader::Run() {
     const auto partition =
         static_cast<int32_t>(client_.random().Below(TransactionContext::kPartitions));
     const kafka::FetchRequest request = DrawRequest(partition);
+    const MonotonicTime begin = context_.cluster.scheduler().now();
     Outcome outcome = Outcome::kEmpty;
     for (int attempt = 0; attempt < kMaxEmptyAnswers && outcome == Outcome::kEmpty; ++attempt) {
       auto fetching = Fetch(client_.LeaderOf(partition).endpoint, request);
       outcome = co_await fetching;
     }
     if (outcome == Outcome::kFailed) co_await client_.RefreshMetadata();
-    if (outcome != Outcome::kEmpty) continue;
+    // While the store is down, a fetch of tiered records waits for it, and its answer is empty.
+    if (outcome != Outcome::kEmpty || begin < context_.cluster.store_outage_end()) continue;
     context_.cluster.Break(absl::StrCat("a Kafka consumer of committed records cannot pass offset ",
                                         request.topics[0].partitions[0].fetch_offset,
                                         " of partition ", partition));
