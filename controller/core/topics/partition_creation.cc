@@ -151,8 +151,8 @@ absl::StatusOr<Change<v1::CreatePartitionsResponse>> CreatePartitions(
   for (size_t i = 0; i < added; ++i) {
     Partition partition = NewPartition(image, reports, placed[i], !request.assignments().empty(),
                                        topic->configs, directories);
-    // A recovery or a restore may have lost an earlier partition with this number. Brokers may still
-    // have its logs, so the new partition must not use the same leader epochs.
+    // A recovery or a restore may have lost an earlier partition with this number. Brokers may
+    // still have its logs, so the new partition must not use the same leader epochs.
     if (first.leader_epoch >= LeaderEpoch(kRecoveryEpochStep))
       partition.leader_epoch = FirstEpochAfterRecovery(image, first.leader_epoch);
     v1::MetadataRecord record;
