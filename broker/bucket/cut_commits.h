@@ -11,7 +11,8 @@
 
 namespace conclave::bucket {
 
-// Returns the producers whose transactions have records in the tier, and commit after its end.
+// Returns the producers of the committed transactions whose records are in the bucket, but whose
+// commit markers are not uploaded yet.
 //
 // The root of the manifest lists them. If the root is lost or damaged, this function downloads the
 // records from the offset `from` on, and finds the transactions that have records there. It returns

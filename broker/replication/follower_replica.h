@@ -176,7 +176,7 @@ class FollowerReplica {
   bool requested_full_copy_ = false;  // True if this session has asked for a full copy.
   Offset high_watermark_;
   FollowerLog& log_;
-  // The last acknowledgement of this session.
+  // The last acknowledgement that the follower has sent in this fetch session.
   std::optional<Ack> acknowledged_;
   // The number of bytes appended since the last acknowledgement.
   size_t unacknowledged_bytes_ = 0;

@@ -191,7 +191,8 @@ void LeaderReplica::TombstonesExpired(BrokerId broker, BrokerEpoch broker_epoch,
 bool LeaderReplica::MayRemoveTombstonesBelow(Offset end) const {
   return std::ranges::all_of(followers_, [&](const auto& entry) {
     const Follower& follower = entry.second;
-    // A follower has the records of this epoch only if this leader has sent them.
+    // The follower's log can contain only records of earlier leaders, and those that this leader
+    // has sent.
     const Offset greatest_log_end = std::max(follower.next, epoch_start_);
     return end <= follower.tombstones_expired_below || (!follower.agreed && end > greatest_log_end);
   });

@@ -195,7 +195,8 @@ class LeaderReplica {
 
   // --- Compaction (docs/decisions/0034-compaction.md) ---
 
-  // Stores the offset below which a follower needs no tombstone. Ignored like LogStartMoved().
+  // Stores the offset below which a follower needs no tombstone. A report from an earlier fetch
+  // session is ignored.
   void TombstonesExpired(BrokerId follower, BrokerEpoch broker_epoch, FetchSession session,
                          LeaderEpoch leader_epoch, Offset below);
   // Returns true if no follower needs a tombstone below `end`. A disconnected follower does not

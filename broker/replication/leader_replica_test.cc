@@ -161,7 +161,7 @@ TEST_F(LeaderReplicaTest, KeepsTombstonesUntilTheyHaveExpiredAtAllFollowers) {
   ExpireTombstones(3, 10);
   EXPECT_TRUE(leader_->MayRemoveTombstonesBelow(Offset(10)));
   EXPECT_FALSE(leader_->MayRemoveTombstonesBelow(Offset(11)));
-  // The follower may have a new log in its next session.
+  // A new fetch session cancels the follower's report, because it may have replaced its log.
   Position(3, 20, 4, /*session=*/2);
   ExpireTombstones(3, 10);
   EXPECT_FALSE(leader_->MayRemoveTombstonesBelow(Offset(10)));

@@ -238,7 +238,8 @@ TEST_F(SharePartitionTest, CountsTheRecordsThatCompactionRemovesBeforeTheirDeliv
   Lead({}, 10);
   partition_->SetReadable({}, Offset(10), /*compacted_end=*/Offset(6));
   EXPECT_EQ(Get(1, 0), "waits");
-  // The offset 8 is a transaction marker. Only a Kafka consumer finds the gap inside a batch.
+  // Compaction has removed the offsets 0 to 4, and 8 is a transaction marker. The batch that begins
+  // at 3 still has records, so a Kafka consumer gets it, and reports 3 and 4 as a gap.
   const std::vector<LogBatch> read{{.offsets = Offsets(0, 3), .is_deliverable = false},
                                    {Offsets(3, 8)},
                                    {.offsets = Offsets(8, 9), .is_deliverable = false},

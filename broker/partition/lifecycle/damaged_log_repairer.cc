@@ -152,7 +152,8 @@ void DamagedLogRepairer::DeleteReplacedLogs() {
     const Partition* partition = image_.FindPartition(id);
     // If the metadata has only forgotten the partition, this log may be its last copy.
     if (partition == nullptr) return image_.purged_topics().Contains(id.topic);
-    // This replica leaves `not_compared` when it is in sync, so the old log must be judged before.
+    // If a leader was elected without a comparison with this replica, the old log must move to
+    // stray/ now. The metadata forgets that fact when the replica joins the ISR.
     if (!partition->HasReplica(self_) || partition->WasNotCompared(self_)) return true;
     if (!shard_.IsAssigned(id, partition)) return partition->InIsr(self_);
     const Replica* replica = parts_.partitions.FindReplica(id);

@@ -42,7 +42,8 @@ Future<absl::StatusOr<v1::TierRoot>> ReadTierRoot(BucketService& bucket, Executo
                                                   uint64_t bucket_id, PartitionId id,
                                                   v1::TierPointer pointer);
 
-// Returns the producers whose transactions commit after the tier's end; see FindCutCommits().
+// Returns the producers whose commit markers are not uploaded yet, unlike their records; see
+// FindCutCommits().
 Future<absl::StatusOr<std::set<ProducerId>>> ReadCutCommits(BucketService& bucket, Executor& caller,
                                                             uint64_t bucket_id, PartitionId id,
                                                             v1::TierPointer pointer, Offset from);

@@ -141,7 +141,8 @@ class GroupService::MemberStream : public MessageHandler<v1::MemberMessage> {
   void OnAclsChanged() override {
     if (!has_group_) return;
     if (const absl::Status allowed = CheckGroup(group_); !allowed.ok()) End(allowed);
-    // The coordinator regards the whole assignment as delivered. It sends it again to a new stream.
+    // If a hidden topic is allowed now, the member must connect again. Only then does the
+    // coordinator repeat the assignment.
     if (!partly_hidden_) return;
     v1::OwnedPartitions visible = partly_hidden_->whole;
     topics_.Hide(visible);

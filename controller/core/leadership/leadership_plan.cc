@@ -255,8 +255,8 @@ void LeadershipPlan::SetUncleanLeader(const PartitionId& id, BrokerId leader, st
   for (const PartitionReplica& replica : partition.replicas) others.push_back(replica.broker);
   for (const BrokerId broker : compared) Erase(others, broker);
   AddNotCompared(partition, std::move(others));
-  // A fenced broker may still have a log from before a move, and must keep it. The partition's note
-  // would tell it so, but a later election clears the note.
+  // A fenced broker may still have an old log of this partition, with records that the new leader
+  // lacks. An entry in `not_compared` tells the broker to keep that log when it returns.
   for (const auto& [other, broker] : image_.brokers()) {
     if (broker.fenced && !partition.HasReplica(other) && !partition.WasNotCompared(other) &&
         image_.feature_level() >= kFormerReplicaLevel)

@@ -27,7 +27,8 @@ void AwaitAllReplicas(Partition& partition) {
   partition.partition_epoch = PartitionEpoch(Skip(partition.partition_epoch.value()));
   // The partition has lost all its complete replicas, so it must still wait for an operator.
   if (partition.isr.empty() && partition.elr.empty() && partition.stopped_uncleanly.empty()) return;
-  // The first election needs to know which replicas were behind; see RecoveryCandidates().
+  // Marks the replicas that were not in sync. The first election after the recovery must not prefer
+  // them to the others; see RecoveryCandidates().
   for (const PartitionReplica& replica : partition.replicas) {
     if (!partition.IsElectable(replica.broker) && !partition.WasNotCompared(replica.broker))
       partition.not_compared.push_back(replica.broker);
@@ -96,7 +97,8 @@ bool AwaitsFirstElection(const MetadataImage& image, const Partition& partition)
 }
 
 LeaderEpoch FirstEpochAfterRecovery(const MetadataImage& image, LeaderEpoch epoch) {
-  // The offset stays well below half a step, so that the next recovery skips only one step.
+  // The random part stays well below half of kRecoveryEpochStep. The next recovery then raises the
+  // epoch only to the next multiple of that number.
   const uint64_t offset =
       Random(0).Fork(image.history().quorum.ToBytes()).Below(kRecoveryEpochStep * 2 / 5);
   return LeaderEpoch(epoch.value() / kRecoveryEpochStep * kRecoveryEpochStep + 1 +

@@ -25,15 +25,16 @@ absl::StatusOr<MetadataContents> RecoverMetadata(const MetadataImage& source, Qu
 // Returns true if the partition has had no election since a recovery of the quorum.
 bool AwaitsFirstElection(const MetadataImage& image, const Partition& partition);
 
-// Returns the leader epoch with which this quorum continues a partition that a recovery has raised
-// to `epoch`. It depends on the quorum's random id, because an abandoned recovery may have started
-// from the same metadata, and two histories of a log must not share an epoch.
+// Returns the epoch of a partition's first leader after a recovery of the quorum, which has raised
+// the partition's leader epoch to `epoch`. It depends on the quorum's random id, because an
+// abandoned recovery may have started from the same metadata, and two histories of a log must not
+// share an epoch.
 LeaderEpoch FirstEpochAfterRecovery(const MetadataImage& image, LeaderEpoch epoch);
 
 // Returns the replicas among which the first election after a recovery chooses. A replica that was
-// behind may have the greatest epoch and still lack committed records (Raft paper, figure 8). It
-// counts only if the lost changes may have let the partition commit without the other replicas.
-// `minimum` is the effective min.insync.replicas.
+// behind may have the greatest epoch and still lack committed records (Raft paper, figure 8). Such
+// replicas are candidates only if there are enough of them to commit records alone, because the
+// recovery may have lost a change of the ISR. `minimum` is the effective min.insync.replicas.
 std::vector<BrokerId> RecoveryCandidates(const Partition& partition, size_t minimum);
 
 // Returns why the first election after a quorum recovery needs an operator: even the longest

@@ -30,7 +30,7 @@ class RecoveryTest : public testing::Test, public CoreHarness {
     core.Restore(*MetadataImage::FromSnapshot(contents->ToSnapshot().SerializeAsString()));
     Activate();
   }
-  // Changes the partition in the metadata from which the next recovery starts.
+  // Edits the partition in the committed metadata. Call this before Recover().
   void EditPartition(const std::function<void(Partition&)>& edit) {
     MetadataContents contents = core.committed().contents();
     for (auto& [id, topic] : contents.topics.Edit()) edit(topic.Edit().partitions.Edit(0));

@@ -66,7 +66,8 @@ Future<bool> KafkaCommittedReader::Run() {
       outcome = co_await fetching;
     }
     if (outcome == Outcome::kFailed) co_await client_.RefreshMetadata();
-    // While the store is down, a fetch of tiered records waits for it, and its answer is empty.
+    // During an outage of the object store, a fetch of records from the bucket gets an empty
+    // answer. That is no fault.
     if (outcome != Outcome::kEmpty || begin < context_.cluster.store_outage_end()) continue;
     context_.cluster.Break(absl::StrCat("a Kafka consumer of committed records cannot pass offset ",
                                         request.topics[0].partitions[0].fetch_offset,
