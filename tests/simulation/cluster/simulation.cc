@@ -14,6 +14,7 @@
 #include "common/base/error/error.h"
 #include "common/base/random/random.h"
 #include "common/data/config/topic_config.h"
+#include "common/data/metadata/broker.h"
 #include "common/data/metadata/offsets_topic.h"
 #include "tests/simulation/cluster/balance_workload.h"
 #include "tests/simulation/cluster/bucket_workload.h"
@@ -383,6 +384,17 @@ class Run : private control_sim::ControlPlane::Observer {
     }
   }
 
+  // Random stalls of the disks continue after the other faults. A broker that syncs often then
+  // stalls much more often than idle brokers do, and rightly stays demoted (decision 0104).
+  void EndDiskStallsIfABrokerIsDemoted() {
+    ControlPlane& plane = cluster_.plane();
+    if (plane.Active() < 0) return;
+    for (const auto& [id, broker] : plane.ImageOf(plane.Active()).brokers()) {
+      if (std::ranges::any_of(broker.directories, &BrokerDirectory::is_demoted))
+        plane.EndDiskStalls();
+    }
+  }
+
   // Checks that all clients make progress while a fault lasts that the cluster can work around.
   // Returns true if the simulation can continue.
   bool CheckProgressDuringFault() {
@@ -393,6 +405,7 @@ class Run : private control_sim::ControlPlane::Observer {
                        cluster_.WhyNotEverythingIsWhole());
       }
       ElectIfTheLastInSyncLogIsLost();
+      EndDiskStallsIfABrokerIsDemoted();
       cluster_.RunFor(Duration::Milliseconds(100));
     }
     if (!cluster_.violation().empty()) return false;
