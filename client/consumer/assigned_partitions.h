@@ -36,6 +36,8 @@ struct AssignedPartition {
   // not always the epoch of the last record read. In a compacted log, that record's epoch may end
   // before the position, which would look like a truncation.
   std::optional<LeaderEpoch> epoch;
+  // The time since which `epoch` has been newer than the leader epoch in the metadata.
+  std::optional<MonotonicTime> epoch_ahead_since;
   // True while the consumer asks the leader whether its log contains the position.
   bool checking = false;
   // True while the reset policy determines a new position. `reset_from` is the previous position,

@@ -100,6 +100,16 @@ TEST_F(ConsumerTruncationTest, ChecksThePositionBeforeItFetchesFromANewLeader) {
   EXPECT_TRUE(events_.empty());
 }
 
+TEST_F(ConsumerTruncationTest, WaitsOnlyForALimitedTimeForTheLeaderOfAnUnknownEpoch) {
+  Append({"a", "b"});
+  Make(ResetPolicy::kNone, StartAt::At(Offset(1), log().leader_epoch + 7));
+  for (int second = 0; second < 25; ++second) ASSERT_TRUE(Poll().ok());
+  EXPECT_TRUE(read_.empty());
+  ReadAll();
+  EXPECT_EQ(read_, std::vector<std::string>{"b"});
+  EXPECT_EQ(consumer_->PositionEpoch(kName), log().leader_epoch);
+}
+
 TEST_F(ConsumerTruncationTest, GoesBackToTheOffsetWhereTheLogsDifferAndReportsIt) {
   Append({"a", "b", "c", "d"});
   // If the consumer trusted an "out of range" error here, the policy "latest" would skip the new

@@ -25,9 +25,23 @@ constexpr Duration kSilenceCheckInterval = Duration::Seconds(3);
 constexpr Duration kEarliestFailover = Duration::Milliseconds(1500);
 constexpr Duration kLatestFailover = Duration::Seconds(4);
 constexpr Duration kFailoverCheckInterval = Duration::Milliseconds(400);
+// A leader that was replaced stops serving its partition much sooner than this.
+constexpr Duration kMaxWaitForNewerLeader = Duration::Seconds(30);
 
 TopicPartition NameOf(const v1::FetchPartitionResult& result) {
   return {result.topic(), PartitionIndex(result.partition())};
+}
+
+// If a newer leader has confirmed the position, the leader in the metadata is outdated. Its log may
+// end before the position, and it would answer OFFSET_OUT_OF_RANGE. The wait has a limit, because
+// an offset that was copied from another cluster can have an epoch that no leader ever reaches.
+bool MustWaitForNewerLeader(AssignedPartition& partition, LeaderEpoch leader, MonotonicTime now) {
+  if (!partition.epoch || *partition.epoch <= leader) {
+    partition.epoch_ahead_since.reset();
+    return false;
+  }
+  if (!partition.epoch_ahead_since) partition.epoch_ahead_since = now;
+  return now < *partition.epoch_ahead_since + kMaxWaitForNewerLeader;
 }
 
 }  // namespace
@@ -45,10 +59,7 @@ std::map<std::string, FetchConnection::Members> Fetcher::ChooseBrokers() {
       continue;
     }
     if (partition.not_before > now || partition.checking) continue;
-    if (partition.epoch && *partition.epoch > leader->epoch) {
-      // A newer leader has confirmed the position, so the leader in the metadata is outdated. The
-      // log of that old leader may end before the position, and it would answer
-      // OFFSET_OUT_OF_RANGE.
+    if (MustWaitForNewerLeader(partition, leader->epoch, now)) {
       context_.metadata.Refresh();
       continue;
     }
