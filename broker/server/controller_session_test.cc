@@ -113,6 +113,16 @@ TEST_F(ControllerSessionTest, RegistersAgainIfTheRegistrationIsInvalid) {
   EXPECT_EQ(LastHeartbeat(c1_).broker_epoch(), 2);
 }
 
+TEST_F(ControllerSessionTest, GivesUpIfAnotherProcessHasReplacedThisOne) {
+  const absl::Status in_use = MakeError(v1::BROKER_SESSION_ALIVE, "refused by the test");
+  session_->Start();
+  scheduler_.RunFor(Duration::Seconds(1));
+  c1_.error = c2_.error = c3_.error = in_use;
+  c1_.session.Finish(MakeError(v1::STALE_BROKER_EPOCH, "refused by the test"));
+  scheduler_.RunFor(Duration::Seconds(1));
+  EXPECT_EQ(ErrorCodeOf(refused_.value_or(absl::OkStatus())), v1::BROKER_SESSION_ALIVE);
+}
+
 TEST_F(ControllerSessionTest, ReturnsToTheSameControllerAfterABrokenStream) {
   session_->Start();
   scheduler_.RunFor(Duration::Seconds(1));

@@ -440,7 +440,7 @@ MonotonicTime ControllerCore::NextDeadline() const {
 absl::StatusOr<Change<v1::AlterPartitionResponse>> ControllerCore::AlterPartition(
     const v1::AlterPartitionRequest& request, Now now) {
   RETURN_IF_ERROR(CheckActive());
-  return controller::AlterPartition(speculative_, request, now);
+  return controller::AlterPartition(speculative_, reports_, request, now);
 }
 
 absl::StatusOr<Change<v1::AllocateProducerIdsResponse>> ControllerCore::AllocateProducerIds(

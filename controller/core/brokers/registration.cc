@@ -146,7 +146,13 @@ absl::Status CheckReplaceable(const Broker& old, const Broker& broker, const Ses
   }
   if (is_connected) {
     return MakeError(v1::BROKER_SESSION_ALIVE, who,
-                     " that is still connected; retry after it has stopped");
+                     " that is still connected; retry after it has stopped. If this process uses a "
+                     "copy of that broker's data directory, stop this process");
+  }
+  // This process may use a copy of the directory, while the old one is about to connect again.
+  if (old.endpoint != broker.endpoint) {
+    return MakeError(v1::BROKER_SESSION_ALIVE, who,
+                     ", which is another address; retry after its session has ended");
   }
   return absl::OkStatus();
 }

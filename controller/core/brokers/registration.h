@@ -21,9 +21,9 @@ namespace conclave::controller {
 // Errors: UNSUPPORTED_VERSION (final) if the broker does not support the cluster's feature level.
 // POLICY_VIOLATION (final) if it has a directory of a broker that a decommission has removed.
 // BROKER_SESSION_ALIVE (retriable) while the old stream is open, or while a process with
-// other directories may still connect again. DUPLICATE_BROKER_REGISTRATION (final) if such a
-// process is connected, or if one of the directories belongs to another broker. A repeated request
-// of the registered incarnation returns its existing epoch.
+// other directories or another address may still connect again. DUPLICATE_BROKER_REGISTRATION
+// (final) if a process with other directories is connected, or if one of the directories belongs to
+// another broker. A repeated request of the registered incarnation returns its existing epoch.
 //
 // The last stop was clean if `clean_stop_epoch` equals the broker's previous epoch. After an
 // unclean stop, replicas under FLUSH_POLICY_REPLICATED may lack acknowledged records, so they are

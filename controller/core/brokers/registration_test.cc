@@ -101,6 +101,17 @@ TEST_F(RegistrationTest, RegistrationWithOtherDirectoriesFailsWhileTheIdIsInUse)
   EXPECT_EQ(CodeOf(Registration(1, 2, 7)), v1::BROKER_SESSION_ALIVE);
 }
 
+TEST_F(RegistrationTest, ACopyAtAnotherAddressWaitsUntilTheSessionOfTheOriginalHasEnded) {
+  Start(1);
+  Break(1);
+  v1::RegisterBrokerRequest copy = Registration(1, 2);
+  copy.set_endpoint("elsewhere:7400");
+  EXPECT_EQ(CodeOf(copy), v1::BROKER_SESSION_ALIVE);
+  Wait(200);
+  Tick();
+  EXPECT_EQ(CodeOf(copy), v1::NONE);
+}
+
 TEST_F(RegistrationTest, R20bTheSameBrokerLeadsAgainOnlyUnderANewEpoch) {
   Start(1);
   const TopicId alone = Create("alone", {{1}});

@@ -30,8 +30,9 @@ v1::FlushPolicy WantedFlushPolicy(const ConfigMap& configs, const Partition& par
 // Checks the change of one partition in a request.
 class IsrChange {
  public:
-  IsrChange(const MetadataImage& image, BrokerId proposer, const v1::PartitionAlteration& proposal)
-      : image_(image), proposer_(proposer), proposal_(proposal) {}
+  IsrChange(const MetadataImage& image, const ReplicaReports& reports, BrokerId proposer,
+            const v1::PartitionAlteration& proposal)
+      : image_(image), reports_(reports), proposer_(proposer), proposal_(proposal) {}
 
   // Returns the partition after the change. The partition epoch increases even if the proposed ISR
   // equals the current one. A leader uses this to make sure that its earlier proposals can no
@@ -201,6 +202,9 @@ class IsrChange {
     // A member of the ISR may stay while it is stopping. Otherwise a proposal that only removes
     // another member would fail.
     if (broker->stopping && !before_->InIsr(member)) return ineligible("it is stopping");
+    // The leader does not know of the damage. It still has the acknowledgements of that log.
+    if (member == id && !before_->InIsr(id) && reports_.IsDamaged(id, id_))
+      return ineligible("its log is damaged");
     return absl::OkStatus();
   }
 
@@ -211,6 +215,7 @@ class IsrChange {
   }
 
   const MetadataImage& image_;
+  const ReplicaReports& reports_;
   const BrokerId proposer_;
   const v1::PartitionAlteration& proposal_;
   PartitionId id_;
@@ -229,7 +234,8 @@ void FillResult(const Partition& partition, v1::PartitionAlterationResult& resul
 }  // namespace
 
 absl::StatusOr<Change<v1::AlterPartitionResponse>> AlterPartition(
-    const MetadataImage& image, const v1::AlterPartitionRequest& request, Now now) {
+    const MetadataImage& image, const ReplicaReports& reports,
+    const v1::AlterPartitionRequest& request, Now now) {
   const BrokerId proposer(request.broker_id());
   const auto broker = FindIncarnation(image, proposer, BrokerEpoch(request.broker_epoch()));
   if (!broker.ok()) return broker.status();
@@ -240,7 +246,7 @@ absl::StatusOr<Change<v1::AlterPartitionResponse>> AlterPartition(
     v1::PartitionAlterationResult& result = *change.response.add_partitions();
     result.set_topic_id(proposal.topic_id());
     result.set_partition(proposal.partition());
-    IsrChange isr_change(image, proposer, proposal);
+    IsrChange isr_change(image, reports, proposer, proposal);
     auto after = isr_change.Check();
     if (after.ok() && changed.contains(isr_change.id())) {
       after = MakeError(v1::INVALID_REQUEST, "the request changes this partition twice");

@@ -5,6 +5,7 @@
 #include "common/data/metadata/image.h"
 #include "conclave/internal/controller.pb.h"
 #include "controller/core/base/change.h"
+#include "controller/core/base/replica_reports.h"
 
 namespace conclave::controller {
 
@@ -13,10 +14,11 @@ namespace conclave::controller {
 //
 // The proposal contains the broker epoch under which each ISR member acknowledged its log position
 // (KIP-903). The result is INELIGIBLE_REPLICA if a member has restarted since, is fenced, or is
-// stopping and would be added to the ISR. If the broker epoch of the leader itself is outdated, the
-// whole request fails.
+// stopping or damaged and would be added to the ISR. If the broker epoch of the leader itself is
+// outdated, the whole request fails.
 absl::StatusOr<Change<v1::AlterPartitionResponse>> AlterPartition(
-    const MetadataImage& image, const v1::AlterPartitionRequest& request, Now now);
+    const MetadataImage& image, const ReplicaReports& reports,
+    const v1::AlterPartitionRequest& request, Now now);
 
 }  // namespace conclave::controller
 

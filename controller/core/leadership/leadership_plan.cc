@@ -259,6 +259,15 @@ std::optional<BrokerId> LeadershipPlan::BestAfterRecovery(const PartitionId& id,
     if (!end || !IsEligible(broker, partition) || reports_.IsDamaged(broker, id)) continue;
     if (!best || *reports_.EndOf(*best, id) < *end) best = broker;
   }
+  if (!best) return std::nullopt;
+  // A replica that was behind may have caught up after the last change that the recovery knows.
+  // A later epoch alone does not show that, because it may come from records that nobody committed.
+  for (const BrokerId broker : partition.stopped_uncleanly) {
+    const auto end = reports_.EndOf(broker, id);
+    if (!end || !IsEligible(broker, partition) || reports_.IsDamaged(broker, id)) continue;
+    const ReplicaEnd greatest = *reports_.EndOf(*best, id);
+    if (end->log_end > greatest.log_end && end->last_epoch >= greatest.last_epoch) best = broker;
+  }
   return best;
 }
 

@@ -185,7 +185,8 @@ class LeadershipPlan {
   std::optional<BrokerId> UncleanCandidate(const PartitionId& id, const Partition& partition) const;
 
   // Returns the longest available log among the RecoveryCandidates() of a partition that awaits its
-  // first election; otherwise nullopt.
+  // first election; otherwise nullopt. Another replica wins only if its log is longer, and does not
+  // end with an earlier epoch.
   std::optional<BrokerId> BestAfterRecovery(const PartitionId& id,
                                             const Partition& partition) const;
 

@@ -8,6 +8,7 @@
 #include "absl/strings/str_join.h"
 #include "common/base/error/error.h"
 #include "common/base/random/random.h"
+#include "common/data/metadata/first_election.h"
 #include "common/data/metadata/history_mark.h"
 #include "common/data/metadata/offsets_topic.h"
 #include "conclave/internal/metadata_records.pb.h"
@@ -22,9 +23,12 @@ int32_t Skip(int32_t epoch) {
   return ((epoch + kRecoveryEpochStep / 2) / kRecoveryEpochStep + 1) * kRecoveryEpochStep;
 }
 
-void AwaitAllReplicas(Partition& partition) {
+void AwaitAllReplicas(const MetadataImage& source, Partition& partition) {
+  const bool awaits_replicas = AwaitsFirstElection(source, partition);
   partition.leader_epoch = LeaderEpoch(Skip(partition.leader_epoch.value()));
   partition.partition_epoch = PartitionEpoch(Skip(partition.partition_epoch.value()));
+  // The replicas that were lost after an earlier recovery must not count again.
+  if (awaits_replicas) return;
   // The partition has lost all its complete replicas, so it must still wait for an operator.
   if (partition.isr.empty() && partition.elr.empty() && partition.stopped_uncleanly.empty()) return;
   // Marks the replicas that were not in sync. The first election after the recovery must not prefer
@@ -77,7 +81,7 @@ absl::StatusOr<MetadataContents> RecoverMetadata(const MetadataImage& source, Qu
         return MakeError(v1::INVALID_REQUEST, "the epochs of topic ", topic->name,
                          " are too large for another recovery");
       }
-      AwaitAllReplicas(partition);
+      AwaitAllReplicas(source, partition);
       // The bucket may have a tier that the source does not know. With this pointer, the leader
       // looks for one; see PartitionTier::is_outdated.
       const PartitionId partition_id{id, PartitionIndex(static_cast<int32_t>(i))};

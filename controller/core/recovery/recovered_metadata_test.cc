@@ -82,6 +82,17 @@ TEST_F(RecoveryTest, APartitionThatHasLostRecordsStillWaitsForAnOperator) {
   EXPECT_EQ(P(topic_).note, "possible loss");
 }
 
+TEST_F(RecoveryTest, ASecondRecoveryRemembersTheReplicasThatWereLostAfterTheFirst) {
+  EditPartition([](Partition& partition) { partition.isr = {BrokerId(1), BrokerId(2)}; });
+  Recover();
+  EditPartition([](Partition& partition) { partition.stopped_uncleanly = {BrokerId(3)}; });
+  Recover();
+  for (const int broker : {1, 2}) Report(broker, -1, 0);
+  Report(3, 0, 10);
+  EXPECT_EQ(P(topic_).leader, kNoBroker);
+  EXPECT_TRUE(P(topic_).note.starts_with("possible loss")) << P(topic_).note;
+}
+
 TEST_F(RecoveryTest, TheReplicaWithTheMostRecordsLeadsOnceAllHaveReported) {
   Recover();
   Report(1, 0, 90);
@@ -254,6 +265,15 @@ TEST_F(RecoveryTest, AnOperatorsElectionPrefersAReplicaThatWasInSync) {
   Report(3, 1, 11);
   ElectUncleanly();
   ExpectFirstLeader(2);
+}
+
+TEST_F(RecoveryTest, AnOperatorsElectionPrefersAReplicaThatHasCaughtUpSince) {
+  EditPartition([](Partition& partition) { partition.isr = {BrokerId(1), BrokerId(2)}; });
+  Recover();
+  Report(2, 0, 10);
+  Report(3, 0, 1010);
+  ElectUncleanly();
+  ExpectFirstLeader(3);
 }
 
 TEST_F(FormerReplicaTest, AnAddedPartitionSkipsTheEpochsOfALostOne) {

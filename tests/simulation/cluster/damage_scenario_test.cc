@@ -126,6 +126,22 @@ TEST_P(DamageScenario, DamageInAnOldSegmentOfAFollowerIsRepairedWithoutAReader) 
   EXPECT_EQ(cluster_.counters().replaced, 1u);
 }
 
+// The leader still has the follower's acknowledgements, and proposes to add it again at once.
+TEST_P(DamageScenario, ADamagedFollowerDoesNotReturnToTheIsrBeforeItsRepair) {
+  MakeTopic(3);
+  const int follower = Others(cluster_.LeaderOf("t", 0)).front();
+  FlipBits(follower, Segments(follower).at(1));
+  v1::AlterConfigsRequest settings;
+  (*settings.mutable_set())["log.scrub.interval.ms"] = "1000";
+  ASSERT_EQ(Ask(follower, admin_methods::kAlterBrokerConfigs, settings).status(), absl::OkStatus());
+  ASSERT_TRUE(cluster_.RunUntil(kTimeout, [&] { return !IsInSync(follower); }));
+  plane().Pause(follower);
+  EXPECT_FALSE(cluster_.RunUntil(Duration::Seconds(1), [&] { return IsInSync(follower); }));
+  plane().Resume(follower);
+  ExpectWholeAndNothingLost();
+  ExpectAllOn(follower);
+}
+
 TEST_P(DamageScenario, R23BitRotAtTheLeaderIsNeverServedAndIsRepairedFromAReplica) {
   MakeTopic(3);
   const int leader = cluster_.LeaderOf("t", 0);
