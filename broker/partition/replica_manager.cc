@@ -99,8 +99,10 @@ ReplicaManager::ReplicaManager(Options options, Environment environment, SharedD
               {directory_, environment_.fs, file_work_, partitions_, opener_, remover_, logs_,
                run_state_}),
       reporter_(options_.shard, image_, partitions_, opener_.set_aside(), environment_.on_report),
-      compactor_(options_.compaction, partitions_, changes_, reads_, run_state_, opener_.space(),
-                 environment_.executor, environment_.background),
+      compactor_(
+          options_.compaction, [this](MonotonicTime time) { return lease_.IsConfirmedSince(time); },
+          partitions_, changes_, reads_, run_state_, opener_.space(), environment_.executor,
+          environment_.background),
       lease_(partitions_, pending_, environment_.executor,
              std::bind_front(&ReplicaManager::OnLeaseChanged, this)) {
   copy_pace().SetFloor(options_.copy_floor);
@@ -448,7 +450,7 @@ void ReplicaManager::EverySecond() {
     });
   }
   recovery_.LogProgress();
-  CheckRoomForDeletedTopics();
+  CheckRoomForOldLogs();
   logs_.ReviewDeletedLogs();
   if (!lease_.IsMetadataCurrent()) EndFollowerReads();
   if (run_state_.IsRunning() && has_roles_) {
@@ -484,14 +486,16 @@ void ReplicaManager::FreeUploadedSpace() {
   });
 }
 
-void ReplicaManager::CheckRoomForDeletedTopics() {
+void ReplicaManager::CheckRoomForOldLogs() {
   // Without the metadata, the broker does not know the cluster's setting.
   if (image_.position().index == LogIndex()) return;
   const FreeSpaceMonitor& space = opener_.space();
   const uint64_t wanted = DeletedTopicPolicy::Of(image_.ClusterConfigs()).free_bytes_min;
   const bool is_short = space.free_bytes() < std::max(wanted, space.reserved_bytes());
   remover_.SetNeedsRoom(is_short);
-  reporter_.SetShortOfSpace(is_short);
+  // The report makes the controller purge topics, so it must not rest on outdated settings.
+  reporter_.SetShortOfSpace(is_short && lease_.IsMetadataCurrent());
+  if (is_short && is_serving()) repair_.DeleteReplacedLogs(/*needs_room=*/true);
 }
 
 void ReplicaManager::EndFollowerReads() {

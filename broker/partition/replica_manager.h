@@ -251,7 +251,7 @@ class ReplicaManager {
 
   void EverySecond();
   void FreeUploadedSpace();
-  void CheckRoomForDeletedTopics();
+  void CheckRoomForOldLogs();
   void CheckRetention();
   void CloseWhenIdle();
   // Ends a clean stop of a broker whose partitions have not had a role yet. If the previous stop

@@ -18,7 +18,6 @@ void ReplicaReporter::Update() {
       // the leader.
       report.damaged[id] = {absl::StrCat("its log cannot be created: ", creation->error.message()),
                             /*open=*/true};
-      report.needs_room = true;
     }
   }
   for (const PartitionId& id : image_.PartitionsLedBy(kNoBroker)) {

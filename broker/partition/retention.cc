@@ -23,6 +23,8 @@ bool ApplyRetention(Replica& replica, const MetadataImage& image, const Leadersh
   }
   if (replica.leader() == nullptr || !lease.Holds(replica) || !IsSubjectToRetention(replica, image))
     return false;
+  // An operator may have raised the retention.
+  if (!lease.IsMetadataCurrent()) return false;
   // An open transaction may have filled the disks, so that its marker cannot be replicated.
   // Retention must not wait for it then.
   const bool accepts_records =

@@ -13,9 +13,9 @@ namespace conclave::broker {
 bool IsSubjectToRetention(const Replica& replica, const MetadataImage& image);
 
 // Begins to delete the committed records that the retention settings do not keep on this disk.
-// Without tiered storage, only a leader with a valid lease does so, and its followers delete what
-// it has deleted. With tiered storage, each replica deletes uploaded records from its own disk.
-// Returns false if the replica must not apply retention.
+// Without tiered storage, only a leader with a valid lease and current metadata does so, and its
+// followers delete what it has deleted. With tiered storage, each replica deletes uploaded records
+// from its own disk. Returns false if the replica must not apply retention.
 bool ApplyRetention(Replica& replica, const MetadataImage& image, const LeadershipLease& lease);
 
 // Deletes the replica's oldest local segment if its records are in the bucket. Call this when the

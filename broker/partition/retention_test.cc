@@ -50,6 +50,24 @@ TEST_F(RetentionTest, SkipsADeletedTopic) {
   EXPECT_FALSE(ApplyRetention(replica_, image_, world_.lease));
 }
 
+TEST_F(RetentionTest, WaitsWhileTheSettingsMayBeOutdated) {
+  MetadataImage image;
+  const TopicId topic = replica_.id().topic;
+  using metadata_testing::BatchOf;
+  const auto apply = [&](const BatchOf& batch) {
+    EXPECT_EQ(image.Apply({image.position().index + 1, Term(1)}, batch.batch()), absl::OkStatus());
+  };
+  apply(BatchOf().Cluster(ClusterId::FromRandom(7, 7)));
+  apply(BatchOf().Register(1));
+  apply(BatchOf().Fenced(1, 2, false));
+  apply(BatchOf().Topic(topic, "t").Whole(topic, 0, metadata_testing::PartitionOn({1})));
+  world_.lease.Renew(world_.clock.Now(), Duration::Seconds(6));
+  Run(Duration::Seconds(7));
+  EXPECT_FALSE(ApplyRetention(replica_, image, world_.lease));
+  world_.lease.Renew(world_.clock.Now(), Duration::Seconds(6));
+  EXPECT_TRUE(ApplyRetention(replica_, image, world_.lease));
+}
+
 TEST_F(RetentionTest, DeletesOnlyUploadedRecordsOfATieredTopic) {
   SetTier(0, 2);
   FreeUploadedSegment(replica_);

@@ -52,6 +52,10 @@ class LeadershipLease {
   // Before the first call, the broker has a lease that never ends.
   void SetContact(const ContactLease& contact);
 
+  // Returns true if the metadata was up to date at `since` or later.
+  bool IsConfirmedSince(MonotonicTime since) const {
+    return confirmed_at_ && *confirmed_at_ >= since;
+  }
   // Returns true if the active controller has confirmed the metadata within the session timeout.
   bool IsMetadataCurrent() const { return IsConfirmedSince(Now() - timeout_); }
   // Returns true if the lease of `leader` is valid now. Every request must check this, because the
@@ -65,9 +69,6 @@ class LeadershipLease {
 
  private:
   MonotonicTime Now() const { return executor_.clock().Now(); }
-  bool IsConfirmedSince(MonotonicTime since) const {
-    return confirmed_at_ && *confirmed_at_ >= since;
-  }
   bool HasContact() const { return Now() < contact_.ends_at(); }
   bool IsConfirmed(const replication::LeaderReplica& leader) const;
   void Check();

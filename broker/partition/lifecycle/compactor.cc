@@ -85,6 +85,8 @@ absl::Status CheckSpace(FreeSpaceMonitor& space, uint64_t written_bytes) {
 
 struct Compactor::Job {
   PartitionId id;
+  // See QueuedLog.
+  Offset end;
   uint64_t incarnation = 0;
   MonotonicTime started_at;
   // nullptr until a pass is due.
@@ -127,31 +129,38 @@ void Compactor::QueueLogs() {
   partitions_.ForEachReplica([this](const Replica& replica) {
     const auto failure = failures_.find(replica.id());
     if (failure != failures_.end() && failure->second.retry_at > Now()) return;
-    if (replica.config().compaction) queue_.push_back(replica.id());
+    if (replica.config().compaction) queue_.push_back({replica.id(), replica.last_stable_offset()});
   });
-  CheckNextLog();
+  AwaitMetadataOf(Now());
+}
+
+void Compactor::AwaitMetadataOf(MonotonicTime time) {
+  if (queue_.empty() || !run_state_.IsRunning() || has_metadata_of_(time)) return CheckNextLog();
+  executor_.PostAfter(Duration::Milliseconds(100), [this, time] { AwaitMetadataOf(time); });
 }
 
 void Compactor::CheckNextLog() {
   if (!run_state_.IsRunning()) return;
   if (queue_.empty()) return has_compacted_ ? QueueLogs() : Start();
-  Replica* replica = FindCompacted(queue_.front());
+  const auto [id, end] = queue_.front();
   queue_.pop_front();
-  if (replica == nullptr || std::ranges::count(costly_, replica->id()) > 0)
+  Replica* replica = FindCompacted(id);
+  if (replica == nullptr || std::ranges::count(costly_, id, &QueuedLog::id) > 0)
     return executor_.Post([this] { CheckNextLog(); });
-  BeginJob(*replica, /*is_costly=*/false);
+  BeginJob(*replica, end, /*is_costly=*/false);
 }
 
 void Compactor::CheckNextCostlyLog() {
   for (; run_state_.IsRunning() && !costly_.empty(); costly_.pop_front()) {
-    if (const Replica* replica = FindCompacted(costly_.front()))
-      return BeginJob(*replica, /*is_costly=*/true);
+    if (const Replica* replica = FindCompacted(costly_.front().id))
+      return BeginJob(*replica, costly_.front().end, /*is_costly=*/true);
   }
 }
 
-void Compactor::BeginJob(const Replica& replica, bool is_costly) {
+void Compactor::BeginJob(const Replica& replica, Offset end, bool is_costly) {
   const auto job = std::make_shared<Job>();
   job->id = replica.id();
+  job->end = end;
   job->incarnation = replica.incarnation();
   job->is_costly = is_costly;
   ScheduleAdvance(job, replica);
@@ -164,7 +173,7 @@ void Compactor::YieldIfCostly(Job& job) {
     return;
   }
   job.is_costly = true;
-  costly_.push_back(job.id);
+  costly_.push_back({job.id, job.end});
   executor_.Post([this] { CheckNextLog(); });
 }
 
@@ -215,7 +224,7 @@ void Compactor::Plan(Job& job, Replica& replica) {
   if (log.synced_offset() < log.newest_segment()) replica.syncs().RequestSegmentSync();
   const Offset committed = replica.high_watermark();
   replication::LeaderReplica* leader = replica.leader();
-  const Offset stable = replica.last_stable_offset();
+  const Offset stable = std::min(job.end, replica.last_stable_offset());
   const CompactionConfig config = ConfigFor(space_, *replica.config().compaction);
   if (replication::FollowerReplica* follower = replica.follower())
     follower->SetExpiredTombstones(
@@ -281,7 +290,7 @@ void Compactor::EndJob(const JobPtr& job, const Replica* replica) {
       costly_.pop_front();
       return CheckNextCostlyLog();
     }
-    if (job->has_yielded) costly_.push_back(job->id);
+    if (job->has_yielded) costly_.push_back({job->id, job->end});
     if (job->has_yielded && costly_.size() == 1) CheckNextCostlyLog();
     CheckNextLog();
   });

@@ -4,9 +4,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
+#include <utility>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -20,6 +22,7 @@
 #include "broker/partition/replica/local_partition_registry.h"
 #include "broker/partition/replica/replica.h"
 #include "common/base/executor/executor.h"
+#include "common/base/types/ids.h"
 #include "common/base/types/time.h"
 #include "common/data/metadata/partition.h"
 
@@ -28,6 +31,10 @@ namespace conclave::broker {
 // Compacts the logs of this broker, one at a time, whether it leads or follows them. It reads and
 // writes records in short steps on the executor `background`. If a log fails, it continues with the
 // others and tries again later.
+//
+// A broker that is cut off from the controllers does not learn that compaction was switched off. So
+// the compactor first notes the end of each log, then waits until the controller has confirmed the
+// metadata, and compacts only up to these ends.
 //
 // A *costly* log has records that are far larger after decompression, so its pass can take hours.
 // Costly logs take turns with each other, and the compactor continues with the others meanwhile.
@@ -56,10 +63,15 @@ class Compactor {
     uint64_t written_bytes = 0;
   };
 
-  Compactor(const Options& options, LocalPartitionRegistry& partitions, FileChangeRunner& changes,
-            ReadScheduler& reads, ShardRunState& run_state, FreeSpaceMonitor& space,
-            Executor& executor, Executor& background)
+  // Returns true if the shard has all metadata that the controllers had at the given time.
+  using HasMetadataOf = std::function<bool(MonotonicTime)>;
+
+  Compactor(const Options& options, HasMetadataOf has_metadata_of,
+            LocalPartitionRegistry& partitions, FileChangeRunner& changes, ReadScheduler& reads,
+            ShardRunState& run_state, FreeSpaceMonitor& space, Executor& executor,
+            Executor& background)
       : options_(options),
+        has_metadata_of_(std::move(has_metadata_of)),
         partitions_(partitions),
         changes_(changes),
         reads_(reads),
@@ -78,6 +90,11 @@ class Compactor {
   const Totals& totals() const { return totals_; }
 
  private:
+  struct QueuedLog {
+    PartitionId id;
+    // The last stable offset when the log was queued. Compaction ignores later records.
+    Offset end;
+  };
   // The work for one replica: checking whether compaction is due, and then compacting the log.
   struct Job;
   using JobPtr = std::shared_ptr<Job>;
@@ -87,9 +104,10 @@ class Compactor {
   // compacted.
   Replica* FindCompacted(const PartitionId& id);
   void QueueLogs();
+  void AwaitMetadataOf(MonotonicTime time);
   void CheckNextLog();
   void CheckNextCostlyLog();
-  void BeginJob(const Replica& replica, bool is_costly);
+  void BeginJob(const Replica& replica, Offset end, bool is_costly);
   // If the job's log turns out to be costly, moves it to `costly_`, so that other logs continue.
   void YieldIfCostly(Job& job);
   // Queues the job's next file operation, which Advance() creates when no other file operation of
@@ -111,6 +129,7 @@ class Compactor {
   void CheckForDamage(const PartitionId& id, Offset offset);
 
   Options options_;
+  const HasMetadataOf has_metadata_of_;
   LocalPartitionRegistry& partitions_;
   FileChangeRunner& changes_;
   ReadScheduler& reads_;
@@ -120,10 +139,10 @@ class Compactor {
   Executor& background_;
   AdjustableTimer pause_{options_.check_interval, executor_, [this] { QueueLogs(); }};
   // The logs that the compactor checks before its next pause.
-  std::deque<PartitionId> queue_;
+  std::deque<QueuedLog> queue_;
   // The logs whose records are far larger after decompression. The compactor works on the first
   // one, and the others wait for it.
-  std::deque<PartitionId> costly_;
+  std::deque<QueuedLog> costly_;
   // True if a log has been compacted since QueueLogs(). The compactor then checks the logs again
   // without a pause.
   bool has_compacted_ = false;

@@ -34,13 +34,16 @@ class CompactorTest : public testing::Test {
     return replica;
   }
   void Start(uint64_t bytes_per_second = 0) {
-    compactor_.emplace(Compactor::Options{Duration::Seconds(1), 1024, bytes_per_second},
-                       world_.partitions, world_.changes, world_.reads, world_.run_state,
-                       world_.opener.space(), world_.executor, world_.background);
+    compactor_.emplace(
+        Compactor::Options{Duration::Seconds(1), 1024, bytes_per_second},
+        [this](MonotonicTime time) { return time <= cut_off_at_; }, world_.partitions,
+        world_.changes, world_.reads, world_.run_state, world_.opener.space(), world_.executor,
+        world_.background);
     compactor_->Start();
   }
 
   PartitionWorld world_;
+  MonotonicTime cut_off_at_ = MonotonicTime::Never();
   std::optional<Compactor> compactor_;
 };
 
@@ -52,6 +55,26 @@ TEST_F(CompactorTest, CompactsOnlyTopicsThatAskForIt) {
   EXPECT_EQ(RecordsOf(compacted.log()), "10:a=x");
   EXPECT_GT(other.log().size_bytes(), 10'000u);
   EXPECT_EQ(compactor_->totals().passes, 1u);
+}
+
+TEST_F(CompactorTest, WaitsWhileTheSettingsMayBeOutdated) {
+  Replica& replica = Create(0);
+  cut_off_at_ = world_.clock.Now();
+  Start();
+  world_.RunFor(Duration::Seconds(30));
+  EXPECT_EQ(compactor_->totals().passes, 0u);
+
+  // This confirmation is older than the next record, so that record must not replace "a=x".
+  cut_off_at_ = world_.clock.Now();
+  const Buffer batch = log_testing::KeyedBatch("a=" + std::string(930, 'y'));
+  ASSERT_TRUE(replica.appender().AppendAsLeader(batch, log_testing::HeaderOf(batch)).ok());
+  world_.Sync(replica);
+  world_.RunFor(Duration::Seconds(30));
+  EXPECT_TRUE(RecordsOf(replica.log()).starts_with("10:a=x")) << RecordsOf(replica.log());
+
+  cut_off_at_ = MonotonicTime::Never();
+  world_.RunFor(Duration::Seconds(30));
+  EXPECT_TRUE(RecordsOf(replica.log()).starts_with("11:a=y")) << RecordsOf(replica.log());
 }
 
 TEST_F(CompactorTest, LimitsItsReadsAndWrites) {
@@ -139,8 +162,10 @@ TEST_F(CompactorTest, FreesAFullDiskAlthoughTheLogHasOnlyOneSegment) {
   FreeSpaceMonitor space(*world_.fs, "data", kReserve);
   space.Refresh();
   ASSERT_FALSE(space.Check().ok());
-  Compactor compactor({Duration::Seconds(1), 1024, 1'000'000}, world_.partitions, world_.changes,
-                      world_.reads, world_.run_state, space, world_.executor, world_.background);
+  Compactor compactor(
+      {Duration::Seconds(1), 1024, 1'000'000}, [](MonotonicTime) { return true; },
+      world_.partitions, world_.changes, world_.reads, world_.run_state, space, world_.executor,
+      world_.background);
   compactor.Start();
   world_.RunFor(Duration::Seconds(30));
   space.Refresh();

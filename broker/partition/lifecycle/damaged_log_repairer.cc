@@ -163,14 +163,16 @@ void DamagedLogRepairer::ReportRepair(const std::string& name, BrokerId leader,
                << " by itself. Check the disk and the kernel's log. The damage was: " << damage;
 }
 
-void DamagedLogRepairer::DeleteReplacedLogs() {
-  parts_.logs.DeleteReplacedLogs([this](const PartitionId& id) {
+void DamagedLogRepairer::DeleteReplacedLogs(bool needs_room) {
+  parts_.logs.DeleteReplacedLogs([this, needs_room](const PartitionId& id) {
     const Partition* partition = image_.FindPartition(id);
     // If the metadata has only forgotten the partition, this log may be its last copy.
     if (partition == nullptr) return image_.purged_topics().Contains(id.topic);
     // If a leader was elected without a comparison with this replica, the old log must move to
     // stray/ now. The metadata forgets that fact when the replica joins the ISR.
     if (!partition->HasReplica(self_) || partition->WasNotCompared(self_)) return true;
+    const size_t others = partition->isr.size() - (partition->InIsr(self_) ? 1 : 0);
+    if (needs_room && partition->leader != kNoBroker && others >= 2) return true;
     if (!shard_.IsAssigned(id, partition)) return partition->InIsr(self_);
     const Replica* replica = parts_.partitions.FindReplica(id);
     return partition->InIsr(self_) && replica != nullptr && !replica->damage();

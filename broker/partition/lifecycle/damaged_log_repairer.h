@@ -71,8 +71,9 @@ class DamagedLogRepairer {
   void RemoveDamagedLog(const PartitionId& id);
 
   // Deletes damaged logs from the quarantine if their replicas are in sync again, or not on this
-  // broker any more.
-  void DeleteReplacedLogs();
+  // broker any more. With `needs_room`, also deletes those whose partitions have two other in-sync
+  // replicas, so that the new copy does not fill the disk.
+  void DeleteReplacedLogs(bool needs_room = false);
 
   // The number of damaged logs that this process has begun to replace by a copy from the leader.
   uint64_t repairs() const { return repairs_; }

@@ -128,6 +128,28 @@ TEST_F(DamagedLogRepairerTest, KeepsTheDamagedLogUntilThisReplicaIsInSyncAgain) 
   EXPECT_EQ(world_.directory->ListQuarantine(DataDirectory::Quarantine::kDamaged)->size(), 0u);
 }
 
+TEST_F(DamagedLogRepairerTest, DeletesTheDamagedLogForRoomOnlyIfTwoOtherReplicasAreInSync) {
+  const auto kept = [this] {
+    world_.RunFor(Duration::Seconds(1));
+    return world_.directory->ListQuarantine(DataDirectory::Quarantine::kDamaged)->size();
+  };
+  OpenDamagedLog();
+  Repair(State(2, {2}));
+  Apply(BatchOf().Change(PartitionWorld::Id(0).topic, 0, State(2, {2})));
+  ASSERT_EQ(kept(), 1u);
+  repair_.DeleteReplacedLogs(/*needs_room=*/true);
+  EXPECT_EQ(kept(), 1u);
+
+  Apply(BatchOf().Register(3));
+  Partition with_three = State(2, {2, 3});
+  with_three.replicas = PartitionOn({1, 2, 3}).replicas;
+  Apply(BatchOf().Whole(PartitionWorld::Id(0).topic, 0, with_three));
+  repair_.DeleteReplacedLogs();
+  EXPECT_EQ(kept(), 1u);
+  repair_.DeleteReplacedLogs(/*needs_room=*/true);
+  EXPECT_EQ(kept(), 0u);
+}
+
 TEST_F(DamagedLogRepairerTest, KeepsTheOldLogForGoodIfALeaderWasElectedWithoutIt) {
   logs_.SetJudge(std::bind_front(&PartitionRemover::FateOfDeleted, &remover_));
   OpenDamagedLog();
