@@ -76,14 +76,17 @@ Offset TransactionIndex::LastStableOffset(Offset high_watermark) const {
   return std::min(uncommitted->stable_before, high_watermark);
 }
 
-AbortedTransactions TransactionIndex::AbortedIn(Offset from, Offset& limit,
-                                                size_t max_count) const {
+AbortedTransactions TransactionIndex::AbortedIn(Offset from, Offset& limit, size_t max_count,
+                                                Offset compacted_end) const {
   AbortedTransactions found;
   size_t count = 0;
   auto it = std::ranges::lower_bound(contents_.aborted, from, {}, &Aborted::marker);
   for (; it != contents_.aborted.end(); ++it) {
     if (it->first_offset < limit) found.Add(it->producer, it->first_offset, it->marker);
-    if (++count >= max_count && it->stable_after > from) limit = std::min(limit, it->stable_after);
+    // A read returns only whole batches. Compaction may have merged batches across any other
+    // offset, even across the first one of a transaction.
+    if (++count >= max_count && it->marker >= compacted_end)
+      limit = std::min(limit, it->marker + 1);
     if (it->stable_after >= limit) break;
   }
   return found;

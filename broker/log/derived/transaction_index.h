@@ -74,8 +74,10 @@ class TransactionIndex {
   // watermark.
   Offset LastStableOffset(Offset high_watermark) const;
   // Returns the aborted transactions that a read of [from, limit) may meet. Lowers `limit` if there
-  // are more than about `max_count`; it stays greater than `from`.
-  AbortedTransactions AbortedIn(Offset from, Offset& limit, size_t max_count = SIZE_MAX) const;
+  // are more than about `max_count`; it is then the end of a marker that lies at or after both
+  // `from` and `compacted_end`.
+  AbortedTransactions AbortedIn(Offset from, Offset& limit, size_t max_count = SIZE_MAX,
+                                Offset compacted_end = Offset()) const;
   // Returns the offsets of the last kRecentMarkers markers below `end`, in ascending order.
   std::vector<Offset> RecentMarkers(Offset end) const;
 

@@ -80,6 +80,23 @@ TEST_F(TransactionIndexTest, ShortensAReadWithManyAbortedTransactions) {
   EXPECT_EQ(limit, Offset(4));
 }
 
+// Compaction may have merged the batches at offsets 0 and 1, so a read cannot end between them.
+TEST_F(TransactionIndexTest, ShortensAReadOnlyToAMarkerThatIsNotCompacted) {
+  End(3, true);
+  Write(2);
+  for (int i = 0; i < 5; ++i) {
+    Write(1);
+    End(1, false);
+  }
+  End(2, true);
+  Offset limit(13);
+  EXPECT_TRUE(index_.AbortedIn(Offset(0), limit, 2).Contains(BatchAt(1, 4)));
+  EXPECT_EQ(limit, Offset(6));
+  limit = Offset(13);
+  index_.AbortedIn(Offset(0), limit, 2, /*compacted_end=*/Offset(8));
+  EXPECT_EQ(limit, Offset(10));
+}
+
 TEST_F(TransactionIndexTest, ATruncationThatRemovesAMarkerNeedsAReplay) {
   Write(1);
   End(1, true);

@@ -78,7 +78,7 @@ class PartitionReader {
   // Returns the aborted transactions that overlap [from, limit). Lowers `limit` if there are more
   // than about `max_count`.
   log::AbortedTransactions AbortedIn(Offset from, Offset& limit, size_t max_count) const {
-    return log_.transactions().AbortedIn(from, limit, max_count);
+    return log_.transactions().AbortedIn(from, limit, max_count, log_.compaction().clean_end);
   }
   EpochStarts RecentEpochStarts() const {
     constexpr size_t kMaxEpochs = 32;
