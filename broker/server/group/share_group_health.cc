@@ -11,6 +11,7 @@ namespace {
 constexpr size_t kMaxShareFindings = 5;
 constexpr Duration kLossWarningTime = Duration::Seconds(3600);
 
+constexpr Duration kUnknownTime = Duration::Seconds(30);
 constexpr Duration kStuckTime = Duration::Seconds(120);
 constexpr Duration kStuckTimeWithLocks = Duration::Seconds(900);
 
@@ -89,6 +90,25 @@ v1::HealthFinding GroupIsStuck(const ShareStatus& status) {
   return finding;
 }
 
+v1::HealthFinding GroupIsUnknown(const ShareStatus& status) {
+  v1::HealthFinding finding;
+  finding.set_problem(v1::HEALTH_PROBLEM_SHARE_GROUP_STUCK);
+  finding.set_is_warning(true);
+  finding.set_what(absl::StrCat("the coordinator cannot check whether share group ",
+                                Printable(status.group), " makes progress"));
+  finding.set_cause(status.partition.error().message());
+  finding.set_next_step(
+      "Check the leaders of these partitions. If the cluster has very many share groups, delete "
+      "those that nobody needs");
+  return finding;
+}
+
+// Health already has a finding for a partition without a leader.
+bool IsUnknown(const ShareStatus& status) {
+  return status.partition.has_error() &&
+         status.partition.error().code() != v1::LEADER_NOT_AVAILABLE;
+}
+
 }  // namespace
 
 void ShareGroupHealth::Total::Set(int64_t next, MonotonicTime now) {
@@ -114,6 +134,7 @@ void ShareGroupHealth::Update(const std::vector<ShareStatus>& statuses, Monotoni
   FindingsByGroup failing;
   FindingsByGroup losing;
   FindingsByGroup discarding;
+  FindingsByGroup unknown;
   for (const ShareStatus& status : statuses) {
     if (!status.partition.dead_letter_problem().empty())
       AddToFinding(status, DeadLettersFail, failing);
@@ -127,11 +148,15 @@ void ShareGroupHealth::Update(const std::vector<ShareStatus>& statuses, Monotoni
       losses.deleted.Set(status.partition.totals().deleted(), now);
       losses.discarded.Set(status.partition.totals().discarded(), now);
     }
+    losses.unknown_since =
+        IsUnknown(status) ? std::optional(losses.unknown_since.value_or(now)) : std::nullopt;
+    if (losses.unknown_since && now >= *losses.unknown_since + kUnknownTime)
+      AddToFinding(status, GroupIsUnknown, unknown);
     if (losses.deleted.HasGrownRecently(now)) AddToFinding(status, RecordsDeleted, losing);
     if (losses.discarded.HasGrownRecently(now)) AddToFinding(status, RecordsDiscarded, discarding);
   }
   findings_.clear();
-  for (FindingsByGroup* findings : {&failing, &losing, &discarding, &stuck}) {
+  for (FindingsByGroup* findings : {&failing, &losing, &discarding, &stuck, &unknown}) {
     for (auto& [name, finding] : *findings) findings_.push_back(std::move(finding));
   }
 }

@@ -16,10 +16,10 @@
 
 namespace conclave::broker {
 
-// Finds the problems of share groups in repeated surveys: groups without progress, dead letters
-// that cannot be written, and unfinished records that were deleted or discarded within the last
-// hour. It remembers only the partitions of the last survey, and the newly watched ones. Not
-// thread-safe.
+// Finds the problems of share groups in repeated surveys: groups without progress, groups whose
+// surveys keep failing, dead letters that cannot be written, and unfinished records that were
+// deleted or discarded within the last hour. It remembers only the partitions of the last survey,
+// and the newly watched ones. Not thread-safe.
 class ShareGroupHealth {
  public:
   // Stores the initial counts of deleted and discarded records for a partition that Update() has
@@ -49,6 +49,8 @@ class ShareGroupHealth {
     // True if Watch() has just added the partition. The next Update() keeps the entry even if its
     // statuses, which may have been collected earlier, lack the partition.
     bool is_new = false;
+    // The time since which all surveys of the partition have failed.
+    std::optional<MonotonicTime> unknown_since = std::nullopt;
   };
 
   struct Activity {

@@ -24,6 +24,20 @@ TEST(ShareGroupHealthTest, WarnsForAnHourAfterRecordsWereDeleted) {
   EXPECT_EQ(findings(8, 3610), 0u);
 }
 
+TEST(ShareGroupHealthTest, WarnsIfTheSurveysOfAGroupKeepFailing) {
+  ShareGroupHealth health;
+  ShareStatus status{"g", {}};
+  const auto findings = [&](int64_t seconds) {
+    health.Update({status}, MonotonicTime() + Duration::Seconds(seconds));
+    return health.findings().size();
+  };
+  status.partition.mutable_error()->set_code(v1::REQUEST_TIMED_OUT);
+  EXPECT_EQ(findings(0), 0u);
+  EXPECT_EQ(findings(30), 1u);
+  status.partition.clear_error();
+  EXPECT_EQ(findings(40), 0u);
+}
+
 TEST(ShareGroupHealthTest, WarnsOfNewlyDiscardedRecords) {
   ShareGroupHealth health;
   ShareStatus status{"g", {}, 0, /*stored_discarded=*/3};

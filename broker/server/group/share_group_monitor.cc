@@ -15,22 +15,39 @@ namespace {
 constexpr Duration kShareHealthInterval = Duration::Seconds(10);
 constexpr size_t kMaxAgesOfResponse = 1000;
 constexpr int kMaxLocksOfResponse = 1000;
+// Partitions that were added to a topic have no stored progress until a worker reads them. No
+// memory limit counts them, so a survey includes only this many.
+constexpr size_t kMaxUnreadPartitions = 20'000;
 
-void AddStoredStatuses(const std::string& name, const group::ShareGroup& group,
-                       const MetadataImage& metadata, std::vector<ShareStatus>& statuses) {
+ShareStatus StatusOf(const std::string& name, const group::ShareGroup& group, const Topic& topic,
+                     PartitionIndex index, const share::Progress& progress) {
+  v1::SharePartitionDescription partition;
+  partition.set_topic(topic.name);
+  partition.set_topic_id(topic.id.ToBytes());
+  partition.set_partition(index.value());
+  partition.set_start_offset(progress.start_offset().value());
+  return {name, std::move(partition), progress.totals.deleted, progress.totals.discarded,
+          /*has_members=*/!group.members.empty()};
+}
+
+// Each partition without stored progress uses up one of `lookups_left`.
+void AddStatuses(const std::string& name, const group::ShareGroup& group,
+                 const MetadataImage& metadata, size_t& lookups_left,
+                 std::vector<ShareStatus>& statuses) {
   for (const TopicId topic_id : group::StartedTopics(group)) {
     const Topic* topic = metadata.FindTopicById(topic_id);
     for (int32_t i = 0; topic != nullptr && i < std::ssize(topic->partitions); ++i) {
-      const PartitionId id{topic_id, PartitionIndex(i)};
-      const share::Progress* stored = group::ProgressOrStart(group, id);
-      if (stored == nullptr) continue;
-      v1::SharePartitionDescription partition;
-      partition.set_topic(topic->name);
-      partition.set_topic_id(id.topic.ToBytes());
-      partition.set_partition(id.index.value());
-      partition.set_start_offset(stored->start_offset().value());
-      statuses.push_back({name, std::move(partition), stored->totals.deleted,
-                          stored->totals.discarded, /*has_members=*/!group.members.empty()});
+      PartitionId id{topic_id, PartitionIndex(i)};
+      if (lookups_left == 0) {
+        const auto stored = group.partitions.lower_bound(id);
+        if (stored == group.partitions.end() || stored->first.topic != topic_id) break;
+        id = stored->first;
+        i = id.index.value();
+      } else if (!group.partitions.contains(id)) {
+        --lookups_left;
+      }
+      if (const share::Progress* progress = group::ProgressOrStart(group, id))
+        statuses.push_back(StatusOf(name, group, *topic, id.index, *progress));
     }
   }
 }
@@ -57,11 +74,12 @@ void ShareGroupMonitor::Complete(const std::string& group,
 
 void ShareGroupMonitor::SurveyAll(size_t max_ages, ShareSurveyDone done) const {
   std::vector<ShareStatus> statuses;
+  size_t lookups_left = kMaxUnreadPartitions;
   for (const bool is_empty : {false, true}) {
     for (const group::GroupImage* image : images_()) {
       for (const auto& [name, group] : image->groups()) {
         if (group.share && group.share->members.empty() == is_empty)
-          AddStoredStatuses(name, *group.share, peers_.image(), statuses);
+          AddStatuses(name, *group.share, peers_.image(), lookups_left, statuses);
       }
     }
   }

@@ -24,6 +24,8 @@ namespace conclave::broker {
 namespace {
 
 constexpr Duration kShareQueryTimeout = Duration::Seconds(2);
+// A broker refuses a request with too many entries as a whole.
+constexpr size_t kMaxPartitionsOfQuery = 5000;
 
 class ShareSurvey : public std::enable_shared_from_this<ShareSurvey> {
  public:
@@ -64,13 +66,18 @@ class ShareSurvey : public std::enable_shared_from_this<ShareSurvey> {
     return started;
   }
 
-  // Divides the statuses by the address of the leader. Those without a leader get an error.
-  std::map<std::string, Indexes> ByLeader(const Indexes& indexes) {
-    std::map<std::string, Indexes> by_leader;
+  // Divides the statuses into queries, by the address of the leader. Those without a leader get an
+  // error.
+  std::multimap<std::string, Indexes> ByLeader(const Indexes& indexes) {
+    std::multimap<std::string, Indexes> by_leader;
+    std::map<std::string, Indexes*> last_queries;
     for (const size_t index : indexes) {
       const auto leader = peers_.LeaderOf(PartitionIdIn(statuses_[index].partition));
       if (leader.ok()) {
-        by_leader[*leader].push_back(index);
+        Indexes*& query = last_queries[*leader];
+        if (query == nullptr || query->size() == kMaxPartitionsOfQuery)
+          query = &by_leader.emplace(*leader, Indexes())->second;
+        query->push_back(index);
       } else {
         Fail(index, ErrorFromStatus(MakeError(v1::LEADER_NOT_AVAILABLE,
                                               std::string(leader.status().message()))));

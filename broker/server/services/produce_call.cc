@@ -253,7 +253,7 @@ absl::Status ProduceCall::Accept(Replica& replica, const ProducedBatch& batch, i
   Wait& wait = waits_[static_cast<size_t>(index)];
   wait.id = replica.id();
   wait.recompressing.push_back(
-      queue->Add(replica.id(), batch, replica.config(),
+      queue->Add(user_, replica.id(), batch, replica.config(),
                  std::bind_front(&ProduceCall::Recompressed, shared_from_this(), index)));
   return absl::OkStatus();
 }
@@ -288,10 +288,10 @@ absl::Status ProduceCall::StoreInTransaction(Replica& replica, const ProducedBat
       !queue.Has(id, batch.header.producer_id, replica.id())) {
     return Store(replica, batch, index);
   }
-  RETURN_IF_ERROR(queue.Add(id, {replica.id(), batch.header, !request_.partitions_are_added(),
-                                 [self = shared_from_this(), index](const auto& result) {
-                                   self->Verified(index, result);
-                                 }}));
+  RETURN_IF_ERROR(queue.Add(
+      user_, id,
+      {replica.id(), batch.header, !request_.partitions_are_added(),
+       [self = shared_from_this(), index](const auto& result) { self->Verified(index, result); }}));
   ++waiting_;
   unappended_bytes_ += batch.bytes.size();
   Wait& wait = waits_[static_cast<size_t>(index)];

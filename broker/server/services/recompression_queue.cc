@@ -30,8 +30,9 @@ Duration RecompressionQueue::WaitingTimeOf(const PartitionId& id) const {
   return executor_.clock().Now() - lane->second.begin()->second.added_at;
 }
 
-RecompressionQueue::Ticket RecompressionQueue::Add(const PartitionId& id, ProducedBatch batch,
-                                                   const TopicConfig& config, Done done) {
+RecompressionQueue::Ticket RecompressionQueue::Add(const std::string& user, const PartitionId& id,
+                                                   ProducedBatch batch, const TopicConfig& config,
+                                                   Done done) {
   executor_.CheckCurrent();
   Job job{.batch = batch,
           .bytes = batch.bytes.size(),
@@ -39,11 +40,12 @@ RecompressionQueue::Ticket RecompressionQueue::Add(const PartitionId& id, Produc
           .wanted = HasOtherCodec(batch.header, config) ? config.compression : std::nullopt,
           .max_bytes = static_cast<size_t>(config.max_message_bytes),
           .added_at = executor_.clock().Now(),
+          .user = user,
           .done = std::move(done)};
   counters_.waiting_bytes += job.bytes;
   const auto [lane, is_new] = lanes_.try_emplace(id);
   lane->second.emplace(++last_ticket_, std::move(job));
-  if (is_new) next_.push_back(id);
+  if (is_new) next_.Push(user, id);
   StartTurns();
   return last_ticket_;
 }
@@ -56,12 +58,13 @@ void RecompressionQueue::Cancel(const PartitionId& id, Ticket ticket) {
 }
 
 void RecompressionQueue::StartTurns() {
-  for (; running_turns_ < kMaxRunningTurns && !next_.empty(); next_.pop_front()) {
-    Lane& lane = lanes_.at(next_.front());
+  while (running_turns_ < kMaxRunningTurns && !next_.empty()) {
+    const PartitionId id = next_.Pop();
+    Lane& lane = lanes_.at(id);
     if (lane.empty()) {
-      lanes_.erase(next_.front());
+      lanes_.erase(id);
     } else {
-      StartTurn(next_.front(), lane);
+      StartTurn(id, lane);
     }
   }
 }
@@ -107,7 +110,7 @@ void RecompressionQueue::FinishTurn(const PartitionId& id, std::vector<Job> fini
   if (lanes_.at(id).empty()) {
     lanes_.erase(id);
   } else {
-    next_.push_back(id);
+    next_.Push(lanes_.at(id).begin()->second.user, id);
   }
   StartTurns();
 }

@@ -3,13 +3,14 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <map>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "broker/partition/reads/fair_queue.h"
 #include "common/base/executor/executor.h"
 #include "common/data/config/topic_config.h"
 #include "common/data/metadata/partition.h"
@@ -19,7 +20,7 @@ namespace conclave::broker {
 
 // Converts produced batches to the compression.type of their topics. A separate thread, the
 // compressor, does the work, so the shard keeps serving its other partitions. The batches of a
-// partition keep their order, and the partitions are served round-robin.
+// partition keep their order, and the queue serves the users and their partitions round-robin.
 //
 // Not thread-safe; use it on `executor`. Destroy it after both executors have stopped.
 class RecompressionQueue {
@@ -40,8 +41,9 @@ class RecompressionQueue {
   // or earlier batches of its partition wait.
   bool IsNeeded(const PartitionId& id, const BatchHeader& header, const TopicConfig& config) const;
   // Queues a batch for conversion. In a later task, `done` gets the converted batch or an error of
-  // RecompressBatch().
-  Ticket Add(const PartitionId& id, ProducedBatch batch, const TopicConfig& config, Done done);
+  // RecompressBatch(). `user` is the client's name from AccountOf().
+  Ticket Add(const std::string& user, const PartitionId& id, ProducedBatch batch,
+             const TopicConfig& config, Done done);
   // Removes a batch without calling its callback, unless the compressor thread has the batch
   // already. Call this when the request releases its memory reservation, because nothing else
   // limits the size of the queue.
@@ -61,6 +63,7 @@ class RecompressionQueue {
     std::optional<CompressionConfig> wanted;
     size_t max_bytes = 0;
     MonotonicTime added_at;
+    std::string user;
     Done done;
   };
   // The batches of one partition that still wait for the compressor thread.
@@ -77,7 +80,7 @@ class RecompressionQueue {
   // The waiting jobs by partition. Each partition is either being served by the compressor thread,
   // or waits in `next_`.
   std::map<PartitionId, Lane> lanes_;
-  std::deque<PartitionId> next_;
+  FairQueue<PartitionId> next_;
   int running_turns_ = 0;
   Ticket last_ticket_ = 0;
   Counters counters_;

@@ -13,13 +13,14 @@ namespace {
 class RecompressionQueueTest : public testing::Test {
  protected:
   // Returns false if the batch needs no queue.
-  bool Add(const SettingMap& settings, int records, int partition = 0) {
+  bool Add(const SettingMap& settings, int records, int partition = 0,
+           const std::string& user = "a") {
     const TopicConfig config = ResolveTopicConfig(settings, 1);
     const Buffer bytes = log_testing::MakeBatch({.records = records, .value_bytes = 500});
     const ProducedBatch batch{bytes, *ParseBatchHeader(bytes, 0)};
     const PartitionId id{TopicId(), PartitionIndex(partition)};
     if (!queue_.IsNeeded(id, batch.header, config)) return false;
-    ticket_ = queue_.Add(id, batch, config, [this](absl::StatusOr<ProducedBatch> done) {
+    ticket_ = queue_.Add(user, id, batch, config, [this](absl::StatusOr<ProducedBatch> done) {
       results_.push_back(std::move(done));
     });
     return true;
@@ -55,6 +56,15 @@ TEST_F(RecompressionQueueTest, ABatchWithTheRightCodecDoesNotOvertake) {
   EXPECT_EQ(results_[0]->header.count, 1);
   EXPECT_EQ(results_[1]->header.compression(), Compression::kNone);
   EXPECT_FALSE(Add({}, 2));
+}
+
+TEST_F(RecompressionQueueTest, AUserWithManyPartitionsDoesNotHoldBackAnother) {
+  for (int partition = 0; partition < 30; ++partition)
+    Add({{"compression.type", "zstd"}}, 1, partition);
+  Add({{"compression.type", "lz4"}}, 1, /*partition=*/30, "b");
+  Run();
+  ASSERT_EQ(results_.size(), 31u);
+  EXPECT_EQ(results_[3]->header.compression(), Compression::kLz4);
 }
 
 TEST_F(RecompressionQueueTest, ACancelledBatchFreesItsMemoryAtOnce) {

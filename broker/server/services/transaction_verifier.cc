@@ -5,9 +5,10 @@
 namespace conclave::broker {
 namespace {
 
-constexpr int64_t kMaxUnverifiedBytes = int64_t{64} << 20;
 // The approximate memory that a waiting batch needs in addition to its bytes.
-constexpr int64_t kBytesOfWait = 1'000;
+constexpr size_t kBytesOfWait = 1'000;
+// The approximate memory of a producer's call to its coordinator.
+constexpr size_t kBytesOfCall = 32 << 10;
 constexpr size_t kMaxOwners = 20'000;
 
 bool CanShareRequest(const TransactionVerifier::Batch& a, const TransactionVerifier::Batch& b) {
@@ -28,19 +29,23 @@ bool TransactionVerifier::IsOwner(const std::string& transactional_id, ProducerI
   return found != owners_.end() && found->second == transactional_id;
 }
 
-absl::Status TransactionVerifier::Add(const std::string& transactional_id, Batch batch) {
+absl::Status TransactionVerifier::Add(const std::string& user, const std::string& transactional_id,
+                                      Batch batch) {
   executor_.CheckCurrent();
-  if (bytes_ >= kMaxUnverifiedBytes) {
+  const Key key(transactional_id, batch.header.producer_id);
+  batch.memory =
+      memory_.Reserve(user, static_cast<size_t>(batch.header.size_bytes()) + kBytesOfWait +
+                                (producers_.contains(key) ? 0 : kBytesOfCall));
+  if (batch.memory == nullptr) {
     return MakeError(v1::OVERLOADED,
                      "too many records wait for their transaction coordinators. These records were "
                      "not stored. Send them again");
   }
-  bytes_ += batch.header.size_bytes() + kBytesOfWait;
-  const auto [entry, is_new] = producers_.try_emplace({transactional_id, batch.header.producer_id});
+  const auto [entry, is_new] = producers_.try_emplace(key);
   entry->second.partitions.insert(batch.partition);
   entry->second.batches.push_back(std::move(batch));
   // The other batches of the same produce request arrive before this task runs.
-  if (is_new) executor_.Post([this, key = entry->first] { Ask(key); });
+  if (is_new) executor_.Post([this, key] { Ask(key); });
   return absl::OkStatus();
 }
 
@@ -81,7 +86,6 @@ void TransactionVerifier::Finish(const Key& key, size_t asked, const Result& res
     const Batch batch = std::move(producer.batches.front());
     producer.batches.pop_front();
     producer.partitions.erase(producer.partitions.find(batch.partition));
-    bytes_ -= batch.header.size_bytes() + kBytesOfWait;
     batch.done(result);
   }
   producers_.erase(key);

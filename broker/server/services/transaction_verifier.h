@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "absl/status/statusor.h"
+#include "common/base/budget/fair_budget.h"
 #include "common/base/executor/executor.h"
 #include "common/data/metadata/partition.h"
 #include "common/data/record/batch_header.h"
@@ -36,6 +37,8 @@ class TransactionVerifier {
     // If true, the coordinator adds the partition to the transaction if it is missing there.
     bool adds = false;
     Done done;
+    // Add() sets this.
+    FairBudget::Reservation memory = nullptr;
   };
 
   TransactionVerifier(Verify verify, Executor& executor)
@@ -49,8 +52,8 @@ class TransactionVerifier {
   // id. The ownership never changes, but the verifier remembers only a limited number of producers.
   bool IsOwner(const std::string& transactional_id, ProducerId producer) const;
   // Queues a batch for verification, and calls `batch.done` in a later task. Returns OVERLOADED
-  // instead if too many bytes wait.
-  absl::Status Add(const std::string& transactional_id, Batch batch);
+  // instead if the waiting batches of `user`, a name from AccountOf(), need too much memory.
+  absl::Status Add(const std::string& user, const std::string& transactional_id, Batch batch);
 
  private:
   using Key = std::pair<std::string, ProducerId>;
@@ -70,7 +73,7 @@ class TransactionVerifier {
   // sent.
   std::map<Key, Producer> producers_;
   std::map<ProducerId, std::string> owners_;
-  int64_t bytes_ = 0;
+  FairBudget memory_{size_t{128} << 20};
 };
 
 }  // namespace conclave::broker

@@ -21,12 +21,13 @@ class TransactionVerifierTest : public testing::Test {
     BatchHeader header;
     header.producer_epoch = ProducerEpoch(static_cast<int16_t>(epoch));
     header.length = bytes;
-    return queue_.Add("id", {{TopicId(), PartitionIndex(partition)},
-                             header,
-                             true,
-                             [this, batch = ++batches_](const auto& result) {
-                               done_ += std::to_string(batch) + (result.ok() ? "+" : "-");
-                             }});
+    return queue_.Add("user", "id",
+                      {{TopicId(), PartitionIndex(partition)},
+                       header,
+                       true,
+                       [this, batch = ++batches_](const auto& result) {
+                         done_ += std::to_string(batch) + (result.ok() ? "+" : "-");
+                       }});
   }
   void Run() { scheduler_.RunFor(Duration::Seconds(1)); }
   void Answer(const TransactionVerifier::Result& result) {
@@ -48,6 +49,18 @@ class TransactionVerifierTest : public testing::Test {
   std::string done_;
 };
 
+TEST_F(TransactionVerifierTest, AUserWithInventedProducersLeavesRoomForOthers) {
+  const auto add = [this](const std::string& user, int64_t producer) {
+    BatchHeader header;
+    header.producer_id = ProducerId(producer);
+    return queue_.Add(user, user, {{}, header, true, [](const auto&) {}});
+  };
+  int accepted = 0;
+  for (int producer = 0; producer < 60'000; ++producer) accepted += add("a", producer).ok();
+  EXPECT_LT(accepted, 4'000);
+  EXPECT_EQ(add("b", 60'000), absl::OkStatus());
+}
+
 TEST_F(TransactionVerifierTest, BatchesShareRequestsAndKeepTheirOrder) {
   ASSERT_TRUE(Add(0, 0).ok() && Add(1, 0).ok());
   Run();
@@ -62,7 +75,7 @@ TEST_F(TransactionVerifierTest, BatchesShareRequestsAndKeepTheirOrder) {
 
 TEST_F(TransactionVerifierTest, LimitsTheWaitingBytes) {
   ASSERT_TRUE(Add(0, 0, 64 << 20).ok());
-  EXPECT_EQ(ErrorCodeOf(Add(0, 0)), v1::OVERLOADED);
+  EXPECT_EQ(ErrorCodeOf(Add(0, 0, 1 << 20)), v1::OVERLOADED);
 }
 
 }  // namespace

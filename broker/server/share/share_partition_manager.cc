@@ -5,6 +5,7 @@
 
 #include "broker/partition/leadership/leadership.h"
 #include "broker/partition/replica/replica.h"
+#include "broker/server/share/unfinished_limits.h"
 #include "broker/share/progress.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
@@ -26,10 +27,14 @@ absl::StatusOr<SharePartitionDriver*> SharePartitionManager::Open(
   ASSIGN_OR_RETURN(const auto memory, account.Reserve(kDriverBytes));
   if (!std::exchange(has_timer_, true))
     context_.executor().PostAfter(Duration::Seconds(1), [this] { EverySecond(); });
+  users_[key] = account.client();
   return &drivers_
               .try_emplace(key, context_, sender_, options.group(), std::move(leadership),
                            options.starts_at_earliest(),
-                           [this, key, memory] { drivers_.erase(key); })
+                           [this, key, memory] {
+                             users_.erase(key);
+                             drivers_.erase(key);
+                           })
               .first->second;
 }
 
@@ -38,11 +43,14 @@ void SharePartitionManager::OnMetadata() {
 }
 
 void SharePartitionManager::EverySecond() {
-  int64_t unfinished = 0;
-  for (const auto& [key, driver] : drivers_) unfinished += driver.unfinished();
-  for (auto& [key, driver] : drivers_)
-    driver.EverySecond(unfinished > kMaxUnfinished ? kMaxUnfinished / std::ssize(drivers_)
-                                                   : INT64_MAX);
+  std::map<std::string, UnfinishedOfUser> by_user;
+  for (const auto& [key, driver] : drivers_) {
+    UnfinishedOfUser& sum = by_user[users_.at(key)];
+    sum.records += driver.unfinished();
+    ++sum.partitions;
+  }
+  const std::map<std::string, int64_t> limits = LimitUnfinished(by_user, kMaxUnfinished);
+  for (auto& [key, driver] : drivers_) driver.EverySecond(limits.at(users_.at(key)));
   has_timer_ = !drivers_.empty();
   if (has_timer_) context_.executor().PostAfter(Duration::Seconds(1), [this] { EverySecond(); });
 }

@@ -23,8 +23,8 @@ namespace conclave::broker {
 // Not thread-safe; use it on the shard's executor, and destroy it after that has stopped.
 class SharePartitionManager {
  public:
-  // The shard's limit for records that were delivered, but not yet accepted or archived. When it is
-  // exceeded, each share partition is limited to an equal part of this number.
+  // The shard's limit for records that were delivered, but not yet accepted or archived. See
+  // LimitUnfinished() for what happens above it.
   static constexpr int64_t kMaxUnfinished = 1'000'000;
 
   // `context` must outlive this object.
@@ -46,6 +46,8 @@ class SharePartitionManager {
   ShareContext& context_;
   ShareProgressSender sender_;
   std::map<std::pair<std::string, PartitionId>, SharePartitionDriver> drivers_;
+  // For each driver, the user whose worker has opened it.
+  std::map<std::pair<std::string, PartitionId>, std::string> users_;
   bool has_timer_ = false;
 };
 

@@ -24,6 +24,8 @@ class SessionAccount {
   size_t size() const { return size_; }
   // Reserves memory separately from Resize(), until the returned reservation is destroyed.
   absl::StatusOr<FairBudget::Reservation> Reserve(size_t bytes);
+  // The client's name from AccountOf().
+  const std::string& client() const { return client_; }
 
  private:
   FairBudget budget_;
