@@ -13,7 +13,9 @@ namespace {
 class FieldFinder : public nlohmann::json::json_sax_t {
  public:
   FieldFinder(std::string_view path, const std::optional<std::string>& value)
-      : value_(value), rest_(path) {}
+      : value_(value), rest_(path) {
+    if (double number = 0; value && absl::SimpleAtod(*value, &number)) number_ = number;
+  }
 
   bool is_found() const { return is_found_; }
 
@@ -24,8 +26,7 @@ class FieldFinder : public nlohmann::json::json_sax_t {
   bool number_float(double value, const std::string& text) override {
     // An integer beyond 64 bits arrives here, too. Only its text is exact.
     const bool is_integer = text.find_first_of(".eE") == std::string::npos;
-    double wanted = 0;
-    Note(!is_integer && value_ && absl::SimpleAtod(*value_, &wanted) && wanted == value);
+    Note(!is_integer && number_ == value);
     return NoteText(text);
   }
   bool string(std::string& value) override { return NoteText(value); }
@@ -77,6 +78,8 @@ class FieldFinder : public nlohmann::json::json_sax_t {
   }
 
   const std::optional<std::string>& value_;
+  // `value_` as a number, if it is one.
+  std::optional<double> number_;
   // The part of the path below the current value. Nullopt if that value is not on the path.
   std::optional<std::string_view> rest_;
   // The rest of the path for each open object that is on the path.

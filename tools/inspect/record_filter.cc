@@ -1,6 +1,7 @@
 #include "tools/inspect/record_filter.h"
 
 #include <algorithm>
+#include <cstring>
 
 #include "absl/strings/ascii.h"
 
@@ -18,8 +19,10 @@ void RecordFilter::RequireText(std::string_view text) {
 
 bool RecordFilter::HasText(const RecordView& record) const {
   const auto contains = [this](const std::optional<std::string_view>& bytes) {
-    return bytes &&
-           absl::AsciiStrToLower({bytes->data(), bytes->size()}).find(text_) != std::string::npos;
+    if (!bytes) return false;
+    const std::string lower = absl::AsciiStrToLower({bytes->data(), bytes->size()});
+    // Unlike std::string::find(), memmem() takes linear time for every input.
+    return memmem(lower.data(), lower.size(), text_.data(), text_.size()) != nullptr;
   };
   return contains(record.key) || contains(record.value) ||
          std::ranges::any_of(record.headers, contains, &HeaderView::value);

@@ -49,6 +49,16 @@ TEST(RecordFilterTest, ATextMayBeInTheKeyTheValueOrAHeaderValue) {
   EXPECT_TRUE(filter.Matches(record));
 }
 
+// A search that takes quadratic time would not end within the time limit of this test.
+TEST(RecordFilterTest, FindsALongTextInARepetitiveValue) {
+  RecordFilter filter;
+  filter.RequireText(std::string(8'000'000, 'a') + "b");
+  const std::string value = std::string(32'000'000, 'a') + "b";
+  RecordView record;
+  record.value = value;
+  EXPECT_TRUE(filter.Matches(record));
+}
+
 TEST(RecordFilterTest, AnEmptyHeaderValueIsNotNull) {
   RecordFilter filter;
   filter.RequireHeader("a=");

@@ -9,7 +9,7 @@ namespace conclave::security {
 namespace {
 
 constexpr Duration kPasswordMemory = Duration::Seconds(600);
-constexpr size_t kMaxPasswordsInPeriod = 50'000;
+constexpr size_t kMaxPasswordsInPeriod = 100'000;
 constexpr size_t kMaxWaitersOfCheck = 1000;
 constexpr v1::ScramMechanism kDigestHash = v1::SCRAM_MECHANISM_SHA_256;
 
@@ -106,8 +106,13 @@ void PasswordChecker::Check(const std::string& user, const std::string& password
 std::optional<absl::Status> PasswordChecker::Start(const Attempt& attempt,
                                                    const std::string& password, Waiter& waiter) {
   const MonotonicTime now = hashing_.clock().Now();
-  if (!attempt.has_waited && accepted_.Use(attempt.digest + attempt.peer, now))
-    return absl::OkStatus();
+  if (!attempt.has_waited) {
+    if (accepted_.Use(attempt.connection(), now) &&
+        accepted_.Use(attempt.digest + attempt.peer, now))
+      return absl::OkStatus();
+    // A stranger may have taken the port of an ended connection, and must not guess without limit.
+    accepted_.Remove(attempt.connection());
+  }
   const auto running = waiting_.find(attempt.digest);
   if (running != waiting_.end() && running->second.size() < kMaxWaitersOfCheck) {
     running->second.push_back(std::move(waiter));
@@ -157,6 +162,7 @@ void PasswordChecker::Remember(const Attempt& attempt) {
   const MonotonicTime now = hashing_.clock().Now();
   accepted_.Add(attempt.digest, now);
   accepted_.Add(attempt.digest + attempt.peer, now);
+  accepted_.Add(attempt.connection(), now);
 }
 
 void PasswordChecker::Finish(const Attempt& attempt, bool is_right) {

@@ -75,6 +75,8 @@ class PasswordChecker {
     std::string digest;
     // True if the attempt has been counted, and its rate-limit delay has passed.
     bool has_waited = false;
+
+    std::string connection() const { return peer + " " + user; }
   };
 
   // Starts to verify a password. Returns the result if it is known at once. Otherwise stores
@@ -91,7 +93,8 @@ class PasswordChecker {
   RateBuckets<std::pair<std::string, std::string>> failures_;
   Mutex mutex_;
   // The digests of correct passwords. The set has one entry for each digest, and one for each pair
-  // of a digest and a connection that has sent the password.
+  // of a digest and a connection that has sent the password. It also has the Attempt::connection()
+  // of each connection whose last password was correct.
   RecentKeys accepted_ ABSL_GUARDED_BY(mutex_);
   std::map<std::string, std::vector<Waiter>> waiting_ ABSL_GUARDED_BY(mutex_);
   std::multiset<std::string> waiting_hosts_ ABSL_GUARDED_BY(mutex_);

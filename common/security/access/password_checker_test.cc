@@ -49,6 +49,15 @@ TEST_F(PasswordCheckerTest, GuessesAreLimitedWithoutLockingTheUserOut) {
   EXPECT_EQ(codes.size(), 10u);
 }
 
+TEST_F(PasswordCheckerTest, GuessesFromThePortOfAnEarlierLoginAreLimitedToo) {
+  ASSERT_TRUE(Admit(WithPassword("ada:secret"), "10.0.0.1:1").ok());
+  for (int i = 0; i < 40; ++i) {
+    gate_->Admit(WithPassword("ada:" + std::to_string(i)), "", {.peer = "10.0.0.1:1"}, executor_,
+                 [](const auto&) {});
+  }
+  EXPECT_EQ(ErrorCodeOf(Admit(WithPassword("ada:secret"), "10.0.0.1:1").status()), v1::OVERLOADED);
+}
+
 TEST_F(PasswordCheckerTest, UnknownUsersHaveTheIterationsOfAllKnownOnes) {
   v1::User user = *security_.users->Find("ada");
   const int usual = user.credentials(0).iterations();

@@ -34,6 +34,11 @@ class RecentKeys {
     return true;
   }
 
+  void Remove(const std::string& key) {
+    current_.erase(key);
+    previous_.erase(key);
+  }
+
  private:
   const Duration period_;
   const size_t max_keys_in_period_;

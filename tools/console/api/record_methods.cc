@@ -17,6 +17,11 @@ namespace {
 
 absl::Status CheckLimits(const v1::console::ReadRecordsRequest& request) {
   const auto is_within = [](int64_t value, int64_t most) { return value >= 1 && value <= most; };
+  // All users wait while one search runs, and its time grows with the length of its filters.
+  constexpr size_t kMaxFilterBytes = 16 << 10;
+  if (request.contains().size() + request.field().size() > kMaxFilterBytes)
+    return MakeError(v1::INVALID_REQUEST,
+                     "the text and the field of a search may have at most 16 KiB");
   const auto has_offsets = [](const v1::console::OffsetRange& range) {
     return range.begin() >= 0 && range.begin() < range.end();
   };

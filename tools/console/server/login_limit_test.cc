@@ -18,6 +18,18 @@ TEST(LoginLimitTest, LimitsOnlyTheFailuresOfOneUserFromOneAddress) {
   EXPECT_TRUE(limit.BeginAttempt("stranger", "ada", now + Duration::Seconds(6)).ok());
 }
 
+TEST(LoginLimitTest, ManyAddressesTogetherStayBelowTheLimitOfTheBrokers) {
+  LoginLimit limit;
+  int guesses = 0;
+  for (int second = 0; second < 100; ++second) {
+    const MonotonicTime now = MonotonicTime() + Duration::Seconds(second);
+    for (int i = 0; i < 16; ++i) guesses += limit.BeginAttempt(std::to_string(i), "ada", now).ok();
+    EXPECT_TRUE(limit.BeginAttempt("office", "ada", now).ok());
+    limit.Forgive("office", "ada", now);
+  }
+  EXPECT_EQ(guesses, 16 + 10 + 99);
+}
+
 }  // namespace
 
 }  // namespace conclave::tools::console
