@@ -114,7 +114,7 @@ std::vector<v1::BlockedMoves> Obstacles::Describe(const MetadataContents& metada
     if (std::ranges::any_of(partitions, is_deleted)) {
       blocked.mutable_next_step()->append(
           ". Partitions with ~deleted in their names belong to deleted topics; 'conclave topic "
-          "delete NAME --purge' removes them");
+          "delete NAME --purge --id ID' removes them");
     }
     blocked.set_partitions(static_cast<int32_t>(partitions.size()));
     for (size_t i = 0; i < std::min(partitions.size(), kMaxExamples); ++i)

@@ -53,7 +53,7 @@ std::string AdviceOnLongerLogs(const MetadataImage& image, const BrokerAnswers& 
 
 std::string RemedyFor(const Topic& topic, const PartitionTier& tier) {
   if (topic.deletion)
-    return "It is deleted; remove it for good with 'conclave topic delete --purge'";
+    return "It is deleted; remove it for good with 'conclave topic delete NAME --purge --id ID'";
   return tier.HasRecords() ? "Wait until 'conclave bucket status' shows no tiered or draining topic"
                            : "Wait until all its partitions are served";
 }

@@ -32,11 +32,12 @@ std::string FullDiskAdvice(const MetadataImage& image, BrokerId broker) {
     (topic->deletion ? has_deleted : only_compacted ? has_compaction : has_retention) = true;
   }
   std::string advice =
-      "Free some space, or move partitions to other brokers with 'conclave topic reassign'";
+      "Free some space, or move partitions to other brokers with 'conclave topic reassign'. Old "
+      "logs in the disk's folders damaged/, stray/ and set-aside/ use space, too";
   if (has_deleted) {
     advice +=
         ". 'conclave topic list --deleted' shows deleted topics that still use space, and "
-        "'conclave topic delete NAME --purge' removes one for good";
+        "'conclave topic delete NAME --purge --id ID' removes one for good";
   }
   if (has_retention) {
     advice +=

@@ -149,7 +149,7 @@ class HealthAssessment {
                                   " cannot be undeleted with all records now"));
     finding.set_next_step(
         "See 'conclave topic list --deleted'. If nobody needs such a topic, run 'conclave topic "
-        "delete NAME --purge'. "
+        "delete NAME --purge --id ID'. "
         "A transaction that wrote to it cannot end before that, or before its partitions have "
         "leaders");
     *response_.add_findings() = std::move(finding);
@@ -166,7 +166,7 @@ class HealthAssessment {
         "the recovery may have lost an undelete, so their records may still be needed");
     finding.set_next_step(
         "See 'conclave topic list --deleted'. Undelete each such topic, or run 'conclave topic "
-        "delete NAME --purge'");
+        "delete NAME --purge --id ID'");
   }
 
   // Returns nullopt if all replicas of the partition are in sync.
@@ -307,7 +307,8 @@ class HealthAssessment {
                      open.transactional_id(), "\", which began ", open.age_ms() / 1000, " s ago"),
         open.delay(),
         "Repair that partition. If its topic is deleted, start its brokers again, or run 'conclave "
-        "topic delete NAME --purge'. The transaction then ends by itself. Until then, its producer "
+        "topic delete NAME --purge --id ID'. The transaction then ends by itself. Until then, its "
+        "producer "
         "and consumers of committed records wait");
   }
 

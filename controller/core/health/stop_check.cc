@@ -65,7 +65,8 @@ void DescribeNeed(Need need, BrokerId broker, v1::HealthFinding& finding) {
       finding.set_cause(absl::StrCat("their partitions need the replica on ", name));
       finding.set_lasts(true);
       finding.set_next_step(
-          "Check 'conclave transaction list', or run 'conclave topic delete NAME --purge' for "
+          "Check 'conclave transaction list', or run 'conclave topic delete NAME --purge --id ID' "
+          "for "
           "them");
       return;
     case Need::kOnlyInSync:

@@ -9,6 +9,7 @@
 #include "common/base/types/ids.h"
 #include "common/data/config/topic_config.h"
 #include "common/data/config/units.h"
+#include "common/data/feature/release.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/base/option_checks.h"
@@ -99,6 +100,16 @@ int DeleteTopics(const Globals& globals, const DeleteTopicArguments& arguments) 
   });
 }
 
+void WarnOfRunningProducers(AdminSession& session) {
+  v1::UpgradeClusterRequest request;
+  request.set_validate_only(true);
+  const auto state = session.Call(&client::AdminClient::UpgradeCluster, request);
+  if (!state.ok() || state->feature_level() >= kUndeleteEpochLevel) return;
+  std::cerr << "conclave: warning: restart all producers of this topic now. Below feature level "
+            << kUndeleteEpochLevel << ", the broker may discard their records as duplicates"
+            << std::endl;
+}
+
 int Undelete(const Globals& globals, const UndeleteArguments& arguments) {
   return WithSession(globals, [&](AdminSession& session) -> int {
     v1::UndeleteTopicRequest request;
@@ -118,6 +129,7 @@ int Undelete(const Globals& globals, const UndeleteArguments& arguments) {
       std::cout << "undeleted " << arguments.name
                 << (topic->name() == arguments.name ? "" : " as " + topic->name()) << std::endl;
     }
+    WarnOfRunningProducers(session);
     if (topic->possible_loss().empty())
       return WaitForNewPartitions(session, globals, {topic->name()});
     std::cerr << "conclave: warning: " << topic->possible_loss()
@@ -140,7 +152,8 @@ void AddTopicDeleteCommand(Command& topic, const Globals& globals, Run& run) {
                    "topic that is deleted already");
   command
       ->AddOption("--id", arguments->id,
-                  "Id of the topic, if an existing and a deleted topic have the same name")
+                  "Id of the topic. Give it to purge a deleted topic, because a newer topic may "
+                  "have the same name. 'conclave topic list --deleted' shows it")
       ->Check(TopicIdText());
   command->Footer(
       "The name is free at once. Without --purge, 'conclave topic undelete' can bring the topic "
