@@ -103,7 +103,7 @@ TEST_F(ConsumerTruncationTest, ChecksThePositionBeforeItFetchesFromANewLeader) {
 TEST_F(ConsumerTruncationTest, WaitsOnlyForALimitedTimeForTheLeaderOfAnUnknownEpoch) {
   Append({"a", "b"});
   Make(ResetPolicy::kNone, StartAt::At(Offset(1), log().leader_epoch + 7));
-  for (int second = 0; second < 25; ++second) ASSERT_TRUE(Poll().ok());
+  for (int second = 0; second < 8; ++second) ASSERT_TRUE(Poll().ok());
   EXPECT_TRUE(read_.empty());
   ReadAll();
   EXPECT_EQ(read_, std::vector<std::string>{"b"});

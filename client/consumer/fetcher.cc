@@ -25,8 +25,8 @@ constexpr Duration kSilenceCheckInterval = Duration::Seconds(3);
 constexpr Duration kEarliestFailover = Duration::Milliseconds(1500);
 constexpr Duration kLatestFailover = Duration::Seconds(4);
 constexpr Duration kFailoverCheckInterval = Duration::Milliseconds(400);
-// A leader that was replaced stops serving its partition much sooner than this.
-constexpr Duration kMaxWaitForNewerLeader = Duration::Seconds(30);
+// By default, a leader that is cut off stops serving its partition after 6 s.
+constexpr Duration kMaxWaitForNewerLeader = Duration::Seconds(10);
 
 TopicPartition NameOf(const v1::FetchPartitionResult& result) {
   return {result.topic(), PartitionIndex(result.partition())};

@@ -44,8 +44,9 @@ struct GroupConsumerOptions {
   // A name that 'conclave group describe' shows.
   std::string client_id;
   // The instance id for static membership (KIP-345). A member that returns with the same instance
-  // id within its session timeout gets the same partitions without a rebalance. Empty for a dynamic
-  // member.
+  // id within its session timeout gets the same partitions without a rebalance. While another
+  // member with that id is connected, it waits, for at most 1.5 session timeouts. Empty for a
+  // dynamic member.
   std::string instance_id;
   // The assignment strategy that this member requests: uniform, range or sticky; uniform if it is
   // empty. The coordinator uses the strategy that most members request.

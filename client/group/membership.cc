@@ -47,6 +47,7 @@ Membership::~Membership() {
 }
 
 void Membership::BeginIncarnation() {
+  instance_refused_at_.reset();
   executor_.Cancel(contact_timer_);
   const uint64_t high = random_.Next();
   member_id_ = Uuid<struct MemberIdTag>::FromRandom(high, random_.Next()).ToString();
@@ -204,6 +205,13 @@ void Membership::RenewContact() {
 
 void Membership::OnClosed(absl::Status status) { Ended(status); }
 
+bool Membership::WaitsForInstance(const absl::Status& status) {
+  if (ErrorCodeOf(status) != v1::UNRELEASED_INSTANCE_ID) return false;
+  const MonotonicTime now = executor_.clock().Now();
+  if (!instance_refused_at_) instance_refused_at_ = now;
+  return now < *instance_refused_at_ + options_.session_timeout / 2 * 3;
+}
+
 void Membership::Ended(const absl::Status& status) {
   VLOG(1) << "member stream of group " << caller_.group() << " at " << stream_.endpoint() << ": "
           << Describe(status);
@@ -213,7 +221,7 @@ void Membership::Ended(const absl::Status& status) {
     if (IsFinal(status)) return FinishLeaving(status);
   } else if (IsLoss(status)) {
     return Lost(status);
-  } else if (IsFinal(status)) {
+  } else if (IsFinal(status) && !WaitsForInstance(status)) {
     state_ = State::kOut;
     stream_.Close();
     BeginIncarnation();

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -97,6 +98,9 @@ class Membership : private ReconnectingStream<v1::MemberMessage, v1::Coordinator
 
   void Connect();
   void Open(const std::string& endpoint);
+  // Returns true while the member that has this instance id may be dead. The coordinator notices
+  // that only after its session timeout.
+  bool WaitsForInstance(const absl::Status& status);
   void Ended(const absl::Status& status);
   void SendHeartbeat();
   void ArmHeartbeat();
@@ -120,6 +124,8 @@ class Membership : private ReconnectingStream<v1::MemberMessage, v1::Coordinator
   int32_t member_epoch_ = 0;
   // True if the coordinator may know the current member id.
   bool may_be_known_ = false;
+  // When the coordinator first said that another member has the instance id.
+  std::optional<MonotonicTime> instance_refused_at_;
   GroupPartitions owned_;
 
   bool finding_ = false;

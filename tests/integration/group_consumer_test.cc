@@ -444,8 +444,10 @@ TEST_F(GroupConsumerTest, AStaticMemberReturnsWithoutARebalance) {
   }));
   const std::vector<int> owned = before.Owned();
   const size_t events = other.events.size();
-  // Another member with the same instance id is refused.
+  // Another member with the same instance id first waits, because the first one may be dead.
   Member& twin = world_.Join(options);
+  EXPECT_EQ(world_.PollOnce(twin), absl::OkStatus());
+  world_.cluster.RunFor(options.session_timeout * 2);
   EXPECT_EQ(ErrorCodeOf(world_.PollOnce(twin)), v1::UNRELEASED_INSTANCE_ID);
   ASSERT_TRUE(world_.Close(before).ok());
   world_.cluster.RunFor(Duration::Seconds(5));

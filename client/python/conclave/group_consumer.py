@@ -67,7 +67,8 @@ class GroupConsumer(RecordSource):
           the member gives up partitions, and in close(). Otherwise only commit() does.
         client_id: a name that 'conclave group describe' shows. Quotas use the one in `config`.
         instance_id: makes the member static. If it returns with the same instance id within its
-          session timeout, it gets the same partitions without a rebalance.
+          session timeout, it gets the same partitions without a rebalance. While another member
+          with that id is connected, it waits. After 1.5 session timeouts, poll() raises an error.
         assignor: the assignment strategy that this member requests.
         session_timeout: the coordinator removes a member that sends no heartbeat for this time.
         rebalance_timeout: the coordinator removes a member that does not give up a partition within

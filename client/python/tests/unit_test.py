@@ -233,6 +233,13 @@ class ReadPartitionTest(unittest.TestCase):
                        for offset in range(8, 15)], 20)
         return partition
 
+    def test_the_wait_for_the_leader_of_an_unknown_epoch_ends(self):
+        partition = self.partition()
+        self.assertEqual([partition.must_wait_for_newer_leader(0, now) for now in (100, 109, 110)],
+                         [True, True, False])
+        self.assertFalse(partition.must_wait_for_newer_leader(1, 111))
+        self.assertTrue(partition.must_wait_for_newer_leader(0, 112))
+
     def test_records_below_the_position_are_dropped(self):
         partition = self.partition()
         self.assertEqual([r.offset for r in partition.peek(9)], [10, 11, 12, 13, 14])

@@ -35,13 +35,13 @@ bool IsValidUtf8(std::string_view bytes) {
   return true;
 }
 
-std::string ToValidUtf8(std::string_view bytes) {
+std::string ToValidUtf8(std::string_view bytes, std::string_view replacement) {
   std::string text;
   text.reserve(bytes.size());
   while (!bytes.empty()) {
     const size_t length = SequenceBytes(bytes);
     if (length == 0) {
-      text += "\xEF\xBF\xBD";
+      text += replacement;
       bytes.remove_prefix(1);
     } else {
       text.append(bytes.substr(0, length));

@@ -8,8 +8,9 @@ namespace conclave {
 
 bool IsValidUtf8(std::string_view bytes);
 
-// Replaces each byte that is not part of a valid UTF-8 sequence (Unicode, table 3-7) with U+FFFD.
-std::string ToValidUtf8(std::string_view bytes);
+// Replaces each byte that is not part of a valid UTF-8 sequence (Unicode, table 3-7) with
+// `replacement`, by default U+FFFD.
+std::string ToValidUtf8(std::string_view bytes, std::string_view replacement = "\xEF\xBF\xBD");
 
 }  // namespace conclave
 

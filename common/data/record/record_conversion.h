@@ -33,7 +33,7 @@ absl::StatusOr<Buffer> BatchFromRecords(
 // malformed, `out` gets the records before it, and the function returns the error of BatchReader.
 //
 // Header keys are protobuf strings, which must be UTF-8. Each byte that is not valid becomes
-// U+FFFD.
+// a question mark.
 absl::Status AppendRecords(const Buffer& batch, Offset from,
                            google::protobuf::RepeatedPtrField<v1::Record>& out);
 

@@ -225,6 +225,14 @@ TEST(RoundTripTest, ReadingWithLimitsContinuesWhereItStopped) {
   }
 }
 
+TEST(RoundTripTest, AnInvalidHeaderKeyDoesNotGrow) {
+  RecordView view;
+  view.headers.emplace_back().key = "a\xFF\xFF";
+  v1::Record record;
+  FillRecord(view, record);
+  EXPECT_EQ(record.headers(0).key(), "a??");
+}
+
 TEST(RoundTripTest, HeaderKeysBecomeUtf8) {
   EXPECT_EQ(ToValidUtf8("gr\xC3\xBC\xC3\x9F"), "gr\xC3\xBC\xC3\x9F");
   EXPECT_EQ(ToValidUtf8("a\xFF"

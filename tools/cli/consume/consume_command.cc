@@ -181,7 +181,8 @@ std::vector<Option*> AddRangeOptions(Command& consume, Given& given) {
   Option* at_end =
       consume.AddFlag("--exit-at-end", arguments.exit_at_end,
                       "Exit when all records that existed at the start of the command have been "
-                      "read; with --group, when the group has read them");
+                      "read; with --group, when the group has read them. The exit code is 1 if "
+                      "records were deleted before the command could read them");
   consume
       .AddFlag("--follow", given.follow,
                "Continue with new records after --tail. Without --tail this is the default")

@@ -17,6 +17,7 @@
 #include "common/base/error/status_macros.h"
 #include "tools/cli/base/stop_signal.h"
 #include "tools/cli/consume/end_marks.h"
+#include "tools/cli/consume/missed_records.h"
 #include "tools/cli/consume/topic_finder.h"
 #include "tools/cli/consume/unread_partitions.h"
 #include "tools/cli/consume/unreadable_summary.h"
@@ -370,9 +371,13 @@ int ConsumeAsMember(const Globals& globals, const ConsumeArguments& arguments) {
     options.rebalance_timeout = kRebalanceTimeout;
     const auto events = std::make_shared<MemberEvents>();
     options.on_event = [events](const client::GroupEvent& event) { events->Add(event); };
+    const auto missed = std::make_shared<MissedRecords>();
+    options.consumer.on_event = std::bind_front(&MissedRecords::Add, missed);
     client::GroupConsumer& consumer = session.MakeGroupConsumer(std::move(options));
     MemberCommand command(session, consumer, arguments, *std::move(topics), stop, *events);
-    return command.Run(globals);
+    const int result = command.Run(globals);
+    const absl::Status complete = missed->ToStatus();
+    return result == kDone && arguments.exit_at_end && !complete.ok() ? Report(complete) : result;
   });
 }
 

@@ -15,6 +15,7 @@
 #include "common/base/error/error.h"
 #include "tools/cli/base/stop_signal.h"
 #include "tools/cli/consume/end_marks.h"
+#include "tools/cli/consume/missed_records.h"
 #include "tools/cli/consume/tail_search.h"
 #include "tools/cli/consume/topic_finder.h"
 #include "tools/cli/consume/unread_partitions.h"
@@ -400,12 +401,17 @@ int FindPartitions(const Globals& globals, DataSession& session, const ConsumeAr
 
 int ConsumePartitions(const Globals& globals, const ConsumeArguments& arguments) {
   return WithDataSession(globals, [&](DataSession& session) -> int {
-    client::Consumer& consumer = session.MakeConsumer(ResetOf(arguments), kTopicCheckInterval,
-                                                      !arguments.uncommitted, arguments.rack);
+    const auto missed = std::make_shared<MissedRecords>();
+    client::Consumer& consumer =
+        session.MakeConsumer(ResetOf(arguments), kTopicCheckInterval, !arguments.uncommitted,
+                             arguments.rack, std::bind_front(&MissedRecords::Add, missed));
     Partitions partitions;
     const int exit_code = FindPartitions(globals, session, arguments, partitions);
     if (exit_code != kDone) return exit_code;
-    return ConsumeRun(globals, session, consumer, arguments, std::move(partitions)).Run();
+    const int result =
+        ConsumeRun(globals, session, consumer, arguments, std::move(partitions)).Run();
+    const absl::Status complete = missed->ToStatus();
+    return result == kDone && arguments.exit_at_end && !complete.ok() ? Report(complete) : result;
   });
 }
 

@@ -67,11 +67,13 @@ client::TransactionalProducer& DataSession::MakeTransactionalProducer(
   return *transactional_producer_;
 }
 
-client::Consumer& DataSession::MakeConsumer(client::ResetPolicy reset, Duration metadata_max_age,
-                                            bool read_committed, const std::string& rack) {
+client::Consumer& DataSession::MakeConsumer(
+    client::ResetPolicy reset, Duration metadata_max_age, bool read_committed,
+    const std::string& rack, std::function<void(const client::ConsumerEvent&)> on_event) {
   client::ConsumerOptions options;
   options.read_committed = read_committed;
   options.rack = rack;
+  options.on_event = std::move(on_event);
   options.reset = reset;
   options.metadata_max_age = metadata_max_age;
   // Some brokers may not know a new topic yet.

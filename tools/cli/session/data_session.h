@@ -63,7 +63,8 @@ class DataSession {
   client::Consumer& MakeConsumer(
       client::ResetPolicy reset,
       Duration metadata_max_age = client::ConsumerOptions().metadata_max_age,
-      bool read_committed = true, const std::string& rack = "");
+      bool read_committed = true, const std::string& rack = "",
+      std::function<void(const client::ConsumerEvent&)> on_event = nullptr);
   client::GroupConsumer& MakeGroupConsumer(client::GroupConsumerOptions options);
   // Returns the consumer. MakeConsumer() must have been called. Use the consumer only on the
   // executor.

@@ -119,6 +119,7 @@ class Membership:
         self.member_epoch = 0
         """0 until the coordinator has accepted the member."""
         self._may_be_known = False
+        self._instance_refused_at: float | None = None
         self._owned: GroupPartitions = {}
 
     # --- For the owner
@@ -319,12 +320,22 @@ class Membership:
             self._is_silent = False
             self._owner.on_silence_ended()
 
+    def _waits_for_instance(self, error: ConclaveError | None) -> bool:
+        """Returns true while the member that has this instance id may be dead. The coordinator
+        notices that only after its session timeout."""
+        if error is None or error.code is not ErrorCode.UNRELEASED_INSTANCE_ID:
+            return False
+        if self._instance_refused_at is None:
+            self._instance_refused_at = time.monotonic()
+        return time.monotonic() < self._instance_refused_at + 1.5 * self._session_timeout
+
     def _handle_end(self, endpoint: str, error: ConclaveError | None) -> None:
         log.debug("the member stream of group %s at %s ended: %s", self._caller.group, endpoint,
                   error)
         loss = error is not None and error.code in LOSS_OF_MEMBERSHIP
         # A retry would certainly fail in the same way.
         final = error is not None and not error.retriable and error.no_effect
+        final = final and not self._waits_for_instance(error)
         if self._state is _State.LEAVING and (error is None or loss or final):
             self._leave_error = None if error is None or loss else error
             self._state = _State.OUT

@@ -67,7 +67,8 @@ class ConsumerCore:
                 names += found
             else:
                 names.append(partition)
-        self.reader.assign({name: (start, -1) for name in names})
+        self.reader.assign({name: ("earliest" if self.reader.is_added(name) else start, -1)
+                            for name in names})
         for name in filter(self.reader.has_failed, names):
             self.reader.seek(name, start)
         self.reader.follow(topics)

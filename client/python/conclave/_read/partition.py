@@ -16,6 +16,8 @@ from conclave.records import Record, Start, TopicPartition
 
 # The memory that a record needs in addition to its key and value.
 _RECORD_OVERHEAD = 200
+# By default, a leader that is cut off stops serving its partition after 6 s.
+_MAX_WAIT_FOR_NEWER_LEADER = 10.0
 
 
 def _size(record: Record) -> int:
@@ -52,6 +54,8 @@ class ReadPartition:
     """The offset of the next record that the consumer fetches."""
     epoch: int = -1
     """The leader epoch whose log is known to contain the position; -1 if it is unknown."""
+    epoch_ahead_since: float | None = None
+    """The time since which `epoch` has been newer than the leader epoch in the metadata."""
     checking: bool = False
     """True while the consumer asks the leader whether its log contains the position."""
     paused: bool = False
@@ -73,6 +77,17 @@ class ReadPartition:
     answered_at: float | None = field(default_factory=time.monotonic)
     """When a leader last answered a fetch, or the consumer last needed no answer. None after the
     consumer has reported that no leader answers."""
+
+    def must_wait_for_newer_leader(self, leader_epoch: int, now: float) -> bool:
+        """Returns true if a newer leader has confirmed the position, so the metadata is outdated.
+        The wait has a limit, because an offset from another cluster or from an earlier topic can
+        have an epoch that no leader ever reaches."""
+        if self.epoch <= leader_epoch:
+            self.epoch_ahead_since = None
+            return False
+        if self.epoch_ahead_since is None:
+            self.epoch_ahead_since = now
+        return now < self.epoch_ahead_since + _MAX_WAIT_FOR_NEWER_LEADER
 
     def set_position(self, position: int, epoch: int) -> None:
         """Continues at `position`, and drops the fetched records."""

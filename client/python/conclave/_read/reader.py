@@ -92,6 +92,10 @@ class Reader:
         values are the present numbers of partitions."""
         self._followed = dict(topics)
 
+    def is_added(self, name: TopicPartition) -> bool:
+        """Returns true if a followed topic has got this partition, and the reader has not noticed."""
+        return name.topic in self._followed and name.partition >= self._followed[name.topic]
+
     def _add_new_partitions(self) -> None:
         for topic, count in self._followed.items():
             found = self.metadata.find(topic)
@@ -423,8 +427,7 @@ class Reader:
                 self.metadata.refresh()
             elif partition.not_before > now:
                 continue
-            elif partition.epoch > leader.epoch:
-                # A newer leader has confirmed the position, so the metadata is outdated.
+            elif partition.must_wait_for_newer_leader(leader.epoch, now):
                 self.metadata.refresh()
             elif 0 <= partition.epoch < leader.epoch:
                 # Answers of the old leader are ignored from now on, because the check does not
