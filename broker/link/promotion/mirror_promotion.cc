@@ -318,7 +318,10 @@ void MirrorPromotion::CheckGroups(const v1::PromoteLinkRequest& request) {
   }
   for (const std::string& name : request.ignored_groups()) {
     groups.erase(name);
-    if (after_.groups.contains(name) && after_.groups.at(name).is_share_group)
+    if (!after_.groups.contains(name)) continue;
+    for (const std::string& text : DescribeUnclearOffsets(name, after_.groups.at(name)))
+      found_.warnings.push_back(text);
+    if (after_.groups.at(name).is_share_group)
       found_.warnings.push_back(absl::StrCat("the ignored share group ", SourceText(name),
                                              " may skip or repeat records. Check it with 'conclave "
                                              "group describe' before you start its workers"));

@@ -98,5 +98,18 @@ TEST_F(MirrorPromotionTest, APauseOfAProducerIsNotEnough) {
   EXPECT_THAT(Promote().obstacles(), Contains(HasSubstr("may only be pausing")));
 }
 
+TEST_F(MirrorPromotionTest, AnOffsetBeyondItsLeaderEpochWaitsForTheOperator) {
+  source_.groups["g"] = 3;
+  report_.set_agreed_source_epoch(source_.leader_epoch = 1);
+  source_.end_of_first_epoch = 1;
+  const auto names_both =
+      Contains(HasSubstr("offset 3 in t-0 with a leader epoch that ends at offset 1"));
+  EXPECT_THAT(Promote().obstacles(), names_both);
+  v1::MoveLinkGroupsRequest move;
+  move.add_groups("g");
+  EXPECT_THAT(Attempt(&MirrorPromotion::MoveGroups, move).obstacles(), names_both);
+  EXPECT_FALSE(promoted_);
+}
+
 }  // namespace
 }  // namespace conclave::link

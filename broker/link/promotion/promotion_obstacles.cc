@@ -122,6 +122,10 @@ void PromotionObstacles::CheckGroup(const std::string& name, const MirroredGroup
   if (const std::string why = WhyNotStopped(name, before, after); !why.empty())
     return obstacles.push_back(named + why);
   const MirroredGroup& group = after.at(name);
+  if (const auto unclear = DescribeUnclearOffsets(name, group); !unclear.empty()) {
+    obstacles.insert(obstacles.end(), unclear.begin(), unclear.end());
+    return;
+  }
   bool has_named_skip = false;
   bool has_named_repeat = false;
   for (const auto& [key, position] : group.positions) {
@@ -203,6 +207,21 @@ void PromotionObstacles::CheckQuietPartitions(const std::string& name, const Mir
                                 "or run 'conclave link promote --accept-repeats'"));
     }
   }
+}
+
+std::vector<std::string> DescribeUnclearOffsets(const std::string& name,
+                                                const MirroredGroup& group) {
+  std::vector<std::string> texts;
+  for (const auto& [key, position] : group.positions) {
+    if (!position.lowered_from || position.has_moved) continue;
+    texts.push_back(absl::StrCat(
+        "group ", SourceText(name), " has committed offset ", *position.lowered_from, " in ",
+        key.first, "-", key.second, " with a leader epoch that ends at offset ", position.at_source,
+        ". Sarama does that, and continues at the first offset. Otherwise the source has lost "
+        "records, and the second one is right. Set the right one here with 'conclave offsets "
+        "set'"));
+  }
+  return texts;
 }
 
 std::string DescribeOffsetLeftBehind(const std::string& name, const MirroredGroup& group) {

@@ -57,6 +57,11 @@ struct PromotionObstacles {
   bool has_seen_writes = false;
 };
 
+// Returns a text for each partition in which only an operator can know where the group continues;
+// see LowerTruncatedCommits().
+std::vector<std::string> DescribeUnclearOffsets(const std::string& name,
+                                                const MirroredGroup& group);
+
 // Returns a text if the group has read further at the source in a promoted topic; otherwise "".
 std::string DescribeOffsetLeftBehind(const std::string& name, const MirroredGroup& group);
 

@@ -33,6 +33,8 @@ struct SourceGroup {
     bool is_unknown = false;
     // The leader epoch that a consumer has committed with the offset; -1 if there is none.
     int32_t leader_epoch = -1;
+    // The offset that the source has stored, if LowerTruncatedCommits() has lowered `offset`.
+    std::optional<int64_t> lowered_from = std::nullopt;
   };
 
   bool has_members = false;

@@ -40,7 +40,10 @@ Future<absl::Status> CheckCommitsOfEpoch(SourceClient& source, std::string leade
       if (!checked || answer.end_offset < 0) continue;
       for (SourceGroup* group : checked.mapped().groups) {
         SourceGroup::Commit& commit = group->offsets.at(checked.key());
-        if (commit.offset > answer.end_offset) commit = {answer.end_offset, ""};
+        if (commit.offset <= answer.end_offset) continue;
+        commit.lowered_from = commit.lowered_from.value_or(commit.offset);
+        commit.offset = answer.end_offset;
+        commit.metadata.clear();
       }
     }
   }

@@ -11,6 +11,9 @@ namespace conclave::link {
 // would at its start (KIP-320). A consumer cannot do that here, because a mirror has other leader
 // epochs. A group gets an error if a leader does not answer. The references must outlive the
 // future.
+//
+// Sarama commits new offsets with an old leader epoch, which looks the same as a truncation. A
+// lowered offset is therefore only a lower limit.
 Future<bool> LowerTruncatedCommits(SourceClient& source, SourceGroups& groups);
 
 }  // namespace conclave::link

@@ -152,6 +152,9 @@ void CutSync::FindRisks(const SourceGroups& usable, const MetadataImage& image) 
         risk = " keeps the offsets that it has committed in this cluster";
       if (position.has_moved) continue;
       if (at_cut < first) gaps[key] = first;
+      if (position.lowered_from)
+        risk =
+            " goes back to the end of the leader epoch that it has committed, or to the log start";
       if (position.here > std::max(at_cut, first)) risk = " has newer offsets";
       if (!position.here) risk = " has no offset here in some partitions";
     }

@@ -93,5 +93,13 @@ TEST_F(CutSyncTest, AnOffsetGoesBackToATruncationAtTheSource) {
   EXPECT_EQ(CopyCommit(3), 1);
 }
 
+TEST_F(CutSyncTest, AnOldLeaderEpochLowersNoOffsetBelowTheLogStart) {
+  report_.set_agreed_source_epoch(source_.leader_epoch = 1);
+  report_.set_copied_start(source_.log_start = 2);
+  source_.end_of_first_epoch = 1;
+  EXPECT_EQ(CopyCommit(3), 2);
+  EXPECT_EQ(sync_.Report().risks_size(), 1);
+}
+
 }  // namespace
 }  // namespace conclave::link

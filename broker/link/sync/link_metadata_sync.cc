@@ -156,7 +156,9 @@ v1::LinkSyncReport LinkMetadataSync::Report() const {
     listed.set_differing_partitions(static_cast<int32_t>(
         std::ssize(group.left_behind) +
         std::ranges::count_if(group.positions, [](const auto& entry) {
-          return !entry.second.has_moved && entry.second.here != entry.second.at_source;
+          const MirroredGroup::Position& position = entry.second;
+          return !position.has_moved &&
+                 position.here != position.lowered_from.value_or(position.at_source);
         })));
   }
   return report;

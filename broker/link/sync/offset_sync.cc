@@ -21,8 +21,8 @@ constexpr size_t kCopiedGroupsAtOnce = 32;
 
 MirroredGroup::Position PositionOf(const SourceGroup::Commit& commit,
                                    const v1::CopyOffsetsResponse::Stored& stored) {
-  MirroredGroup::Position position{commit.offset, std::nullopt, stored.has_moved(),
-                                   commit.finished_after, commit.is_unknown};
+  MirroredGroup::Position position{commit.offset,         std::nullopt,      stored.has_moved(),
+                                   commit.finished_after, commit.is_unknown, commit.lowered_from};
   if (stored.has_offset()) position.here = stored.offset();
   return position;
 }
@@ -59,7 +59,8 @@ struct OffsetWriter : OffsetRound {
     // A consumer below the log start may jump to the end.
     const int64_t start =
         copy->second.has_copied_start() ? copy->second.copied_start() : copy->second.source_start();
-    const int64_t lowest = std::min({start, latest.offset, copy->second.copied_end()});
+    const int64_t lowest =
+        std::min({start, latest.lowered_from.value_or(latest.offset), copy->second.copied_end()});
     // After a reset at the source, the group waits for a cut from after the reset.
     if (!usable.contains(group) || !usable.at(group).offsets.contains(key) ||
         latest.offset < usable.at(group).offsets.at(key).offset) {

@@ -29,6 +29,7 @@ struct MirroredGroup {
     std::optional<int64_t> finished_after = std::nullopt;
     // See SourceGroup::Commit.
     bool is_unknown = false;
+    std::optional<int64_t> lowered_from = std::nullopt;
   };
 
   bool HasMoved() const;

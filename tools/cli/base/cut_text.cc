@@ -72,7 +72,7 @@ std::string CutConsequences(const v1::CutReport& cut, const v1::CutChoice& choic
       LineOfCutTexts("Results may be lost for good in what the cut excludes", choice.excluded()),
       LineOfCutTexts("Results are lost for good in topics that are not copied",
                      cut.uncopied_topics()),
-      LineOfCutTexts("Applications may skip work", cut.risks()),
+      LineOfCutTexts("Applications may skip work, or repeat more", cut.risks()),
       LineOfCutTexts("Groups cannot repeat the deleted or expired records in", cut.gaps()));
 }
 
