@@ -90,8 +90,20 @@ void CutQueue::Add(SourceCut cut) {
   std::erase_if(before,
                 [this](const auto& entry) { return !newest()->after.contains(entry.first); });
   cut.before = std::move(before);
+  // The offsets are valid in the present leader epoch, whichever epoch the clients have committed.
+  for (auto& [name, group] : cut.groups) {
+    for (auto& [key, commit] : group.offsets)
+      commit.leader_epoch = EpochIn(cut.after, key).value_or(commit.leader_epoch);
+  }
   if (waiting_.size() == 3) waiting_.erase(waiting_.begin() + 1);
   waiting_.push_back(std::move(cut));
+}
+
+std::vector<SourceCut*> CutQueue::All() {
+  std::vector<SourceCut*> cuts;
+  if (consistent_) cuts.push_back(&*consistent_);
+  for (SourceCut& cut : waiting_) cuts.push_back(&cut);
+  return cuts;
 }
 
 void CutQueue::Advance(const LinkedTopics& topics, const MirrorReports& copies,

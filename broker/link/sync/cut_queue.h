@@ -45,6 +45,8 @@ class CutQueue {
   // change.
   const SourceCut* consistent() const { return consistent_ ? &*consistent_ : nullptr; }
   const SourceCut* newest() const { return waiting_.empty() ? consistent() : &waiting_.back(); }
+  // Returns all cuts, so that the caller can lower their offsets.
+  std::vector<SourceCut*> All();
   // The name of a partition for which the oldest waiting cut waits; empty if none waits.
   const std::string& held_back_by() const { return held_back_by_; }
 

@@ -6,11 +6,13 @@
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "broker/link/source/source_groups.h"
 #include "broker/link/source/source_metadata.h"
+#include "broker/link/source/truncated_commits.h"
 #include "broker/link/sync/cut_queue.h"
 #include "broker/link/sync/destination_cluster.h"
 #include "broker/link/sync/offset_sync.h"
@@ -73,6 +75,19 @@ int64_t FirstOffsetAfterPromotion(const MetadataImage& image, const v1::CopyRepo
 }  // namespace
 
 Future<absl::Status> CutSync::Read(const LinkClusters& ends) {
+  const absl::Status added = co_await AddCut(ends);
+  // The source may have replaced the records that the groups of an older cut had read. After an
+  // error, the next round asks again.
+  const std::vector<SourceCut*> cuts = cuts_.All();
+  for (SourceCut* cut : cuts) {
+    SourceGroups checked = cut->groups;
+    co_await LowerTruncatedCommits(ends.source, checked);
+    for (auto& [name, group] : checked) cut->groups.at(name).offsets = std::move(group.offsets);
+  }
+  co_return added;
+}
+
+Future<absl::Status> CutSync::AddCut(const LinkClusters& ends) {
   SourceCut cut{clock_.WallNow()};
   LinkedTopics topics = LinkedTopicsOf(ends.local.image(), ends.link.id());
   CO_ASSIGN_OR_RETURN(cut.groups,

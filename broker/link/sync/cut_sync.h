@@ -32,6 +32,7 @@ class CutSync {
   v1::CutReport Report() const;
 
  private:
+  Future<absl::Status> AddCut(const LinkClusters& ends);
   Future<bool> UpdateCopies(const LinkClusters& ends, LogStarts released);
   // Finds the topics, partitions and groups for which the promise of a cut does not hold.
   void FindRisks(const SourceGroups& usable, const MetadataImage& image);

@@ -101,5 +101,13 @@ TEST_F(CutSyncTest, AnOldLeaderEpochLowersNoOffsetBelowTheLogStart) {
   EXPECT_EQ(sync_.Report().risks_size(), 1);
 }
 
+TEST_F(CutSyncTest, AnOldCutGoesBackToATruncationToo) {
+  EXPECT_EQ(CopyCommit(3), 3);
+  source_.values = "aXYZ";
+  report_.set_agreed_source_epoch(source_.leader_epoch = source_.epoch_of_commits = 1);
+  source_.end_of_first_epoch = 1;
+  EXPECT_EQ(CopyCommit(4), 1);
+}
+
 }  // namespace
 }  // namespace conclave::link

@@ -64,7 +64,9 @@ class MemorySource : public SourceNetwork {
   std::string values;
   int64_t log_start = 0;
   int32_t leader_epoch = 0;
-  // The end of leader epoch 0, in which all groups have committed; -1 if it is unknown.
+  // The leader epoch with which all groups have committed.
+  int32_t epoch_of_commits = 0;
+  // The end of leader epoch 0; -1 if it is unknown.
   int64_t end_of_first_epoch = -1;
   // The offset that each group has committed in the first topic.
   std::map<std::string, int64_t> groups;
@@ -163,7 +165,7 @@ class MemorySource : public SourceNetwork {
               kafka::OffsetFetchResponse& response) const {
     response.topics.emplace_back().name = topics[0];
     response.topics[0].partitions.emplace_back().committed_offset = groups.at(request.group_id);
-    response.topics[0].partitions[0].committed_leader_epoch = 0;
+    response.topics[0].partitions[0].committed_leader_epoch = epoch_of_commits;
   }
   void Answer(const kafka::OffsetForLeaderEpochRequest&,
               kafka::OffsetForLeaderEpochResponse& response) const {
