@@ -176,7 +176,8 @@ Future<absl::Status> PartitionMirror::FollowSourceEpoch(const SourceAndMirror& l
   co_return co_await target_.Store(std::move(record));
 }
 
-// Kafka Streams deletes the records of its repartition topics as soon as it has read them.
+// Kafka Streams deletes the records of its repartition topics as soon as it has read them. Other
+// topics may have readers without a group, which would pass the gap without an error.
 Future<absl::Status> PartitionMirror::SkipOrStop(SourceConnectionPool& source,
                                                  const SourceAndMirror& logs, Offset needed) {
   const std::string deletion =
@@ -184,7 +185,7 @@ Future<absl::Status> PartitionMirror::SkipOrStop(SourceConnectionPool& source,
                    logs.bounds.start.value() - 1, " before the link has copied them. ");
   const SourcePartition partition(setup_.topic, setup_.partition);
   bool is_consumed = false;
-  if (logs.log.has_cut_level) {
+  if (logs.log.has_cut_level && setup_.topic.ends_with("-repartition")) {
     CO_ASSIGN_OR_RETURN(const auto readers, co_await target_.ListGroups());
     CO_ASSIGN_OR_RETURN(is_consumed,
                         co_await source.HaveGroupsPassed(partition, logs.bounds.start, readers));

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <set>
+#include <string>
 #include <vector>
 
 #include "broker/link/mirror/committed_batches.h"
@@ -17,9 +18,10 @@ namespace {
 // The test keeps the log of the mirror and its record in the metadata.
 class PartitionMirrorTest : public testing::Test, public MirrorTarget {
  protected:
-  PartitionMirrorTest() {
+  explicit PartitionMirrorTest(const std::string& topic = "t") {
     source_.values = "abc";
-    mirror_.emplace(PartitionMirror::Setup{"t", "", 0, *this, source_.executor,
+    source_.topics = {topic};
+    mirror_.emplace(PartitionMirror::Setup{topic, "", 0, *this, source_.executor,
                                            [this] { return pool_; }, fetched_bytes_});
     RunSeconds(2);
   }
@@ -116,7 +118,21 @@ TEST_F(PartitionMirrorTest, WaitsBeforeItBelievesThatTheSourceIsShorter) {
   EXPECT_EQ(record_.state(), v1::COPY_STATE_DIVERGED);
 }
 
-TEST_F(PartitionMirrorTest, StopsIfTheSourceHasDeletedRecordsDuringAPause) {
+TEST_F(PartitionMirrorTest, StopsAtDeletedRecordsAlthoughAllGroupsHaveReadThem) {
+  source_.values += "def";
+  source_.log_start = 5;
+  source_.groups = {{"audit", 6}};
+  RunSeconds(3);
+  EXPECT_EQ(record_.state(), v1::COPY_STATE_OVERTAKEN);
+  EXPECT_EQ(log_.end, Offset(3));
+}
+
+class RepartitionMirrorTest : public PartitionMirrorTest {
+ protected:
+  RepartitionMirrorTest() : PartitionMirrorTest("app-repartition") {}
+};
+
+TEST_F(RepartitionMirrorTest, StopsIfTheSourceHasDeletedRecordsDuringAPause) {
   is_paused_ = true;
   source_.values += "def";
   RunSeconds(2);
@@ -128,7 +144,7 @@ TEST_F(PartitionMirrorTest, StopsIfTheSourceHasDeletedRecordsDuringAPause) {
   EXPECT_EQ(log_.end, Offset(3));
 }
 
-TEST_F(PartitionMirrorTest, SkipsDeletedRecordsThatAllGroupsHaveRead) {
+TEST_F(RepartitionMirrorTest, SkipsDeletedRecordsThatAllGroupsHaveRead) {
   source_.values += "def";
   source_.log_start = 5;
   source_.groups = {{"streams", 5}};
@@ -139,7 +155,7 @@ TEST_F(PartitionMirrorTest, SkipsDeletedRecordsThatAllGroupsHaveRead) {
   EXPECT_EQ(start_, Offset(0));
 }
 
-TEST_F(PartitionMirrorTest, SkipsNothingThatAGroupOfThisClusterNeeds) {
+TEST_F(RepartitionMirrorTest, SkipsNothingThatAGroupOfThisClusterNeeds) {
   source_.values += "def";
   source_.log_start = 5;
   source_.groups = {{"streams", 5}};

@@ -87,7 +87,7 @@ class LinkScenario : public testing::TestWithParam<int> {
       copy_.plane().SourceNetworkOf(node).SetFilter(filter);
   }
 
-  const Place place_{"t", 0};
+  Place place_{"t", 0};
   TwoSites sites_{static_cast<uint64_t>(GetParam()), SiteOptions(), SiteOptions(),
                   IsTraced() ? &std::cerr : nullptr};
   LinkOperator& link_ = sites_.to_west();
@@ -165,6 +165,7 @@ TEST_P(LinkScenario, ReportsWritesToTheSourceAfterThePromotion) {
 }
 
 TEST_P(LinkScenario, SkipsDeletedRecordsThatAllGroupsHaveRead) {
+  place_.topic = "app-repartition";
   BeginCopy();
   link_.SetPaused(true);
   WriteFor(5);
