@@ -25,8 +25,10 @@ namespace {
 constexpr int64_t kRecordsToCheck = 32;
 // A deposed leader of the source may report an old end, until the metadata names the new leader.
 constexpr Duration kShortSourcePatience = Duration::Seconds(15);
-// With a shorter time, a small `delete.retention.ms` would stop the mirror at each election.
-constexpr Duration kMinTombstoneRetention = Duration::Seconds(60);
+// A mirror counts as complete if it has had all records within this time.
+constexpr Duration kCompleteMirrorAge = Duration::Seconds(2);
+// With a shorter time, a small `delete.retention.ms` would flood the metadata.
+constexpr Duration kMinRenewalInterval = Duration::Seconds(15);
 
 // The source may have begun to compact while the link was not following it. The checks for
 // differences and for missed tombstones must not use the old settings.
@@ -100,7 +102,7 @@ Future<absl::Status> PartitionMirror::Attempt() {
   std::shared_ptr<const void> turn = co_await source->AwaitTurnToCompare();
   if (record.state() == v1::COPY_STATE_COPYING) {
     const std::optional<MonotonicTime> complete_at = progress_.complete_at();
-    if (!complete_at || Now() - *complete_at > kMinTombstoneRetention)
+    if (!complete_at || Now() - *complete_at > kCompleteMirrorAge)
       CO_RETURN_IF_ERROR(co_await CheckCompactionSettings(logs));
     CO_RETURN_IF_ERROR(co_await CheckSource(*source, logs));
     turn.reset();
@@ -273,8 +275,12 @@ void PartitionMirror::NoteTombstoneRetention(const MirrorLogState& log) {
 
 // The source removes a tombstone no earlier than `delete.retention.ms` after it was written.
 absl::Status PartitionMirror::CheckTombstones(const MirrorLogState& log, bool has_gaps) {
-  if (!log.tombstone_retention) return absl::OkStatus();
   const v1::LinkedPartitionRecord& record = target_.record();
+  // If the source ends compaction, the check continues until the mirror has caught up.
+  const bool was_compacted =
+      lowest_retention_ms_ != INT64_MAX ||
+      (record.has_tombstone_retention_ms() && record.tombstone_retention_ms() != INT64_MAX);
+  if (!log.tombstone_retention && !was_compacted) return absl::OkStatus();
   if (log.end <= std::max(log.start, Offset(record.begin_offset()))) empty_at_ = Now();
   const int64_t now_ms = setup_.executor.clock().WallNow().unix_millis();
   const std::optional<MonotonicTime> complete_at = std::max(progress_.complete_at(), empty_at_);
@@ -282,11 +288,9 @@ absl::Status PartitionMirror::CheckTombstones(const MirrorLogState& log, bool ha
       complete_at ? now_ms - (Now() - *complete_at).milliseconds() : record.complete_unix_ms();
   // A higher setting does not bring back the tombstones that the source has removed under a lower
   // one.
-  if (complete_at && Now() - *complete_at < Duration::Seconds(2)) lowest_retention_ms_ = INT64_MAX;
+  if (complete_at && Now() - *complete_at < kCompleteMirrorAge) lowest_retention_ms_ = INT64_MAX;
   NoteTombstoneRetention(log);
-  const int64_t retention_ms =
-      std::max(lowest_retention_ms_, kMinTombstoneRetention.milliseconds());
-  if (has_gaps && now_ms - retention_ms > complete_ms) {
+  if (has_gaps && now_ms - complete_ms > lowest_retention_ms_) {
     return Stop(v1::COPY_STATE_MISSED_TOMBSTONES,
                 "the copy has been behind for longer than delete.retention.ms, so it may keep keys "
                 "that the source has deleted. Raise that setting at the source. 'conclave link "
@@ -296,7 +300,9 @@ absl::Status PartitionMirror::CheckTombstones(const MirrorLogState& log, bool ha
   // again.
   const bool has_changed =
       log.has_cut_level && lowest_retention_ms_ != record.tombstone_retention_ms();
-  if ((has_changed || complete_ms - retention_ms / 4 > record.complete_unix_ms()) &&
+  const int64_t interval_ms =
+      std::max(lowest_retention_ms_ / 4, kMinRenewalInterval.milliseconds());
+  if ((has_changed || complete_ms - interval_ms > record.complete_unix_ms()) &&
       (!renewal_ || renewal_->is_ready())) {
     v1::LinkedPartitionRecord renewed = record;
     renewed.set_complete_unix_ms(complete_ms);

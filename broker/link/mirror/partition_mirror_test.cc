@@ -34,7 +34,7 @@ class PartitionMirrorTest : public testing::Test, public MirrorTarget {
     state.start = state.local_start = start_;
     state.committed = state.end = log_.end;
     state.is_replicated = true;
-    if (is_compacted_) state.tombstone_retention = Duration::Seconds(86'400);
+    if (is_compacted_) state.tombstone_retention = tombstone_retention_;
     return state;
   }
   Future<absl::StatusOr<std::set<std::string>>> ListGroups() override { co_return local_groups_; }
@@ -69,6 +69,7 @@ class PartitionMirrorTest : public testing::Test, public MirrorTarget {
   Offset start_;
   bool is_paused_ = false;
   bool is_compacted_ = false;
+  Duration tombstone_retention_ = Duration::Seconds(86'400);
   uint64_t fetched_bytes_ = 0;
   std::optional<PartitionMirror> mirror_;
 };
@@ -107,6 +108,31 @@ TEST_F(PartitionMirrorTest, AsksTheSourceWhetherAnElectionHasTruncatedACompacted
   EXPECT_EQ(record_.source_epoch(), 2);
   elect(2);
   EXPECT_EQ(record_.state(), v1::COPY_STATE_DIVERGED);
+}
+
+class ShortTombstonesTest : public PartitionMirrorTest {
+ protected:
+  // The source removes a record during a pause of ten seconds.
+  ShortTombstonesTest() {
+    is_compacted_ = true;
+    tombstone_retention_ = Duration::Seconds(5);
+    RunSeconds(2);
+    is_paused_ = true;
+    RunSeconds(10);
+    source_.values += "_e";
+    is_paused_ = false;
+  }
+};
+
+TEST_F(ShortTombstonesTest, AShortBreakStopsTheMirror) {
+  RunSeconds(5);
+  EXPECT_EQ(record_.state(), v1::COPY_STATE_MISSED_TOMBSTONES);
+}
+
+TEST_F(ShortTombstonesTest, TheEndOfCompactionBringsNoTombstoneBack) {
+  is_compacted_ = false;
+  RunSeconds(5);
+  EXPECT_EQ(record_.state(), v1::COPY_STATE_MISSED_TOMBSTONES);
 }
 
 TEST_F(PartitionMirrorTest, WaitsBeforeItBelievesThatTheSourceIsShorter) {

@@ -39,6 +39,7 @@ namespace conclave::link {
 
 // The source of a link for unit tests: one broker that speaks Kafka's protocol in virtual time.
 // Each of its topics has one partition with the same records, one for each character of `values`.
+// An underscore stands for a record that compaction has removed.
 class MemorySource : public SourceNetwork {
  public:
   static v1::LinkRecord Link() {
@@ -139,8 +140,10 @@ class MemorySource : public SourceNetwork {
     partition.last_stable_offset = partition.high_watermark = std::ssize(values);
     if (asked.current_leader_epoch != leader_epoch)
       partition.error_code = kafka::ErrorCode::kFencedLeaderEpoch;
-    for (int64_t at = std::max(asked.fetch_offset, log_start); at < std::ssize(values); ++at)
-      partition.records.Append(BatchOfValues(at, values.substr(static_cast<size_t>(at), 1)).bytes);
+    for (int64_t at = std::max(asked.fetch_offset, log_start); at < std::ssize(values); ++at) {
+      const std::string value = values.substr(static_cast<size_t>(at), 1);
+      if (value != "_") partition.records.Append(BatchOfValues(at, value).bytes);
+    }
   }
   void Answer(const kafka::DescribeConfigsRequest& request,
               kafka::DescribeConfigsResponse& response) const {
