@@ -6,6 +6,7 @@
 #include <iterator>
 
 #include "broker/partition/replica/replica.h"
+#include "broker/server/transaction/kept_markers.h"
 #include "broker/server/transaction/marker_append.h"
 #include "common/base/error/error.h"
 #include "common/data/record/transaction_marker.h"
@@ -102,9 +103,11 @@ void OrphanTransactionAborter::EndInPartition(ProducerId producer, const Partiti
   if (open == nullptr) return;
   // The marker repeats the last known number, so that it affects no later transaction.
   TransactionMarker marker{producer, open->epoch};
+  marker.is_commit =
+      HasKeptCommit(replicas_.image().links().CopyOf(id).rewind(), producer, last_offset);
   // Records after the end of the tier may belong to a later transaction.
   if (const Offset uploaded = replica->metadata().tier.end();
-      open->first_offset < uploaded && last_offset < uploaded) {
+      !marker.is_commit && open->first_offset < uploaded && last_offset < uploaded) {
     const std::optional<bool> has_committed = has_committed_(id, producer);
     if (!has_committed) return;
     marker.is_commit = *has_committed;
@@ -119,7 +122,7 @@ void OrphanTransactionAborter::EndInPartition(ProducerId producer, const Partiti
       return false;
     if (is_commit) {
       LOG(WARNING) << leader.name() << ": writes the commit marker of producer " << producer
-                   << " again, because the records in the bucket end before it";
+                   << " again, because a restore or the rewind of a link has removed it";
       return true;
     }
     ++found_;

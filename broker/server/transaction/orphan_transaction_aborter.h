@@ -22,8 +22,8 @@ namespace conclave::broker {
 // Aborts *orphans*: transactions that are open in a partition or a group of this shard, although
 // their coordinator has finished them. That happens only if a log has lost a committed marker, for
 // example in an unclean election or a restore. Without this class, such a transaction would hang
-// for ever. It commits an orphan instead if tiered storage shows that the transaction was
-// committed.
+// for ever. It commits an orphan instead if tiered storage or a marker that a link has kept shows
+// that the transaction was committed.
 //
 // It asks the coordinator about every transaction that is open at two successive checks.
 //
