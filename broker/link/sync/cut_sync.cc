@@ -125,9 +125,12 @@ Future<absl::Status> CutSync::Store(const LinkClusters& ends) {
   const SourceGroups none;
   // Old offsets must not lower those that a planned move has stored meanwhile.
   const MirroredGroups unknown;
-  const OffsetRound round{topics_, copies_, cuts_.newest()->groups,
+  const OffsetRound round{topics_,
+                          copies_,
+                          cuts_.newest()->groups,
                           cut == nullptr ? none : cut->groups,
-                          std::exchange(is_fresh_, false) ? groups_ : unknown};
+                          std::exchange(is_fresh_, false) ? groups_ : unknown,
+                          &groups_};
   groups_ = co_await StoreOffsets(ends, round);
   FindRisks(round.usable, ends.local.image());
   for (const auto& [name, group] : groups_) {

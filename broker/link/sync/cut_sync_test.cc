@@ -109,5 +109,17 @@ TEST_F(CutSyncTest, AnOldCutGoesBackToATruncationToo) {
   EXPECT_EQ(CopyCommit(4), 1);
 }
 
+TEST_F(CutSyncTest, AnOldCutLeavesTheFinalMetadataOfAMovedGroup) {
+  source_.metadata_of_commits = "old";
+  CopyCommit(1);
+  source_.values += "d";
+  source_.metadata_of_commits = "final";
+  CopyCommit(1);
+  EXPECT_EQ(metadata_, "old");
+  metadata_ = "final";
+  CopyCommit(1);
+  EXPECT_EQ(metadata_, "final");
+}
+
 }  // namespace
 }  // namespace conclave::link

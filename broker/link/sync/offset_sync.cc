@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <deque>
+#include <functional>
+#include <string>
 
 #include "broker/link/source/source_groups.h"
 #include "broker/link/source/truncated_commits.h"
@@ -39,6 +41,21 @@ struct OffsetWriter : OffsetRound {
     }
   }
 
+  const MirroredGroup::Position* LastPosition(const std::string& group,
+                                              const SourcePartition& key) const {
+    if (last == nullptr || !last->contains(group)) return nullptr;
+    const auto& positions = last->at(group).positions;
+    return positions.contains(key) ? &positions.at(key) : nullptr;
+  }
+
+  // Returns true if the link has stored this commit, and has stored no other since.
+  bool HasStored(const std::string& group, const SourcePartition& key,
+                 const SourceGroup::Commit& commit) const {
+    const MirroredGroup::Position* position = LastPosition(group, key);
+    return position != nullptr && position->here == commit.offset &&
+           position->stored_metadata == std::hash<std::string>()(commit.metadata);
+  }
+
   v1::CopyOffsetsRequest::Offset OffsetFor(const std::string& group, const SourcePartition& key,
                                            const SourceGroup::Commit& latest) const {
     const LinkedTopic& topic = topics.at(key.first);
@@ -70,6 +87,10 @@ struct OffsetWriter : OffsetRound {
     // If the latest offset is here already, a planned move has stored it. An older cut must not
     // lower it. The metadata of an offset can hold progress, so it comes from the cut, too.
     const SourceGroup::Commit& at_cut = usable.at(group).offsets.at(key);
+    // A planned move may also have stored newer metadata with the same offset.
+    if (at_cut.offset == latest.offset && at_cut.offset >= lowest &&
+        at_cut.metadata != latest.metadata && HasStored(group, key, at_cut))
+      return offset;
     const SourceGroup::Commit& commit =
         stored == latest.offset && at_cut.offset < latest.offset ? latest : at_cut;
     offset.set_offset(std::min(commit.offset, copy->second.copied_end()));
@@ -96,13 +117,21 @@ struct OffsetWriter : OffsetRound {
         bytes +=
             500 +
             (*request.add_offsets() = OffsetFor(name, next->first, next->second)).metadata().size();
-      const auto response = co_await ends.local.CopyOffsets(std::move(request));
+      const auto response = co_await ends.local.CopyOffsets(request);
       copied.error = response.status();
       if (!response.ok()) break;
       copied.has_members_here = response->has_members();
       copied.has_other_topics = response->has_other_topics();
-      for (const v1::CopyOffsetsResponse::Stored& stored : response->offsets()) {
-        AddPosition(sent->first, PositionOf(sent->second, stored), copied);
+      for (int i = 0; const v1::CopyOffsetsResponse::Stored& stored : response->offsets()) {
+        const v1::CopyOffsetsRequest::Offset& asked = request.offsets(i++);
+        MirroredGroup::Position position = PositionOf(sent->second, stored);
+        const MirroredGroup::Position* before = LastPosition(name, sent->first);
+        if (asked.has_offset() && position.here == asked.offset() && !response->has_members()) {
+          position.stored_metadata = std::hash<std::string>()(asked.metadata());
+        } else if (before != nullptr && before->here == position.here) {
+          position.stored_metadata = before->stored_metadata;
+        }
+        AddPosition(sent->first, position, copied);
         ++sent;
       }
     }

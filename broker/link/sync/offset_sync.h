@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_BROKER_LINK_SYNC_OFFSET_SYNC_H_
 #define CONCLAVE_BROKER_LINK_SYNC_OFFSET_SYNC_H_
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -30,6 +31,8 @@ struct MirroredGroup {
     // See SourceGroup::Commit.
     bool is_unknown = false;
     std::optional<int64_t> lowered_from = std::nullopt;
+    // A hash of the metadata that the link has last stored with `here`.
+    std::optional<size_t> stored_metadata = std::nullopt;
   };
 
   bool HasMoved() const;
@@ -69,6 +72,8 @@ struct OffsetRound {
   const SourceGroups& usable;
   // The result of the last round. Only offsets that are unchanged since then can be lowered.
   const MirroredGroups& previous;
+  // The result of the last round, even if it is newer than `newest`; nullptr if there is none.
+  const MirroredGroups* last = nullptr;
 };
 
 // Stores offsets in this cluster, at most up to the high watermark of each mirror. Returns the

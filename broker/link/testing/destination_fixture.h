@@ -69,7 +69,10 @@ class DestinationFixture : public testing::Test, public DestinationCluster {
       const auto old = offsets_.find(request.group());
       const bool is_refused =
           old != offsets_.end() && asked.offset() < old->second && !asked.has_previous();
-      if (asked.has_offset() && !is_refused) offsets_[request.group()] = asked.offset();
+      if (asked.has_offset() && !is_refused) {
+        offsets_[request.group()] = asked.offset();
+        metadata_ = asked.metadata();
+      }
       auto& stored = *response.add_offsets();
       if (offsets_.contains(request.group())) stored.set_offset(offsets_.at(request.group()));
     }
@@ -88,6 +91,8 @@ class DestinationFixture : public testing::Test, public DestinationCluster {
   std::optional<v1::UpdateLinkRequest::Promotion> promoted_;
   // The offset that each group has here.
   std::map<std::string, int64_t> offsets_;
+  // The metadata of the offset that was stored last.
+  std::string metadata_;
 };
 
 }  // namespace conclave::link

@@ -71,6 +71,7 @@ class MemorySource : public SourceNetwork {
   int64_t end_of_first_epoch = -1;
   // The offset that each group has committed in the first topic.
   std::map<std::string, int64_t> groups;
+  std::string metadata_of_commits;
   // The state of each transactional id. All of them have producer 7 with epoch 1.
   std::map<std::string, std::string> transactions;
 
@@ -169,6 +170,7 @@ class MemorySource : public SourceNetwork {
     response.topics.emplace_back().name = topics[0];
     response.topics[0].partitions.emplace_back().committed_offset = groups.at(request.group_id);
     response.topics[0].partitions[0].committed_leader_epoch = epoch_of_commits;
+    response.topics[0].partitions[0].metadata = metadata_of_commits;
   }
   void Answer(const kafka::OffsetForLeaderEpochRequest&,
               kafka::OffsetForLeaderEpochResponse& response) const {
