@@ -168,6 +168,8 @@ void CutSync::FindRisks(const SourceGroups& usable, const MetadataImage& image) 
       const int64_t first = FirstOffsetAfterPromotion(image, *copy);
       if (position.has_moved && (position.here > at_cut || position.here < first))
         risk = " keeps the offsets that it has committed in this cluster";
+      if (position.has_moved && position.here < at_cut && risk == nullptr)
+        risk = " has been used in this cluster, and repeats work from before the cut";
       if (position.has_moved) continue;
       if (at_cut < first) gaps[key] = first;
       if (position.lowered_from)

@@ -121,5 +121,14 @@ TEST_F(CutSyncTest, AnOldCutLeavesTheFinalMetadataOfAMovedGroup) {
   EXPECT_EQ(metadata_, "final");
 }
 
+TEST_F(CutSyncTest, NamesAGroupThatWasUsedHereAndIsBehindTheCut) {
+  CopyCommit(1);
+  has_moved_ = true;
+  CopyCommit(1);
+  EXPECT_EQ(sync_.Report().risks_size(), 0);
+  EXPECT_EQ(CopyCommit(3), 1);
+  EXPECT_EQ(sync_.Report().risks_size(), 1);
+}
+
 }  // namespace
 }  // namespace conclave::link

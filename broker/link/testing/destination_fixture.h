@@ -69,11 +69,12 @@ class DestinationFixture : public testing::Test, public DestinationCluster {
       const auto old = offsets_.find(request.group());
       const bool is_refused =
           old != offsets_.end() && asked.offset() < old->second && !asked.has_previous();
-      if (asked.has_offset() && !is_refused) {
+      if (asked.has_offset() && !is_refused && !has_moved_) {
         offsets_[request.group()] = asked.offset();
         metadata_ = asked.metadata();
       }
       auto& stored = *response.add_offsets();
+      stored.set_has_moved(has_moved_);
       if (offsets_.contains(request.group())) stored.set_offset(offsets_.at(request.group()));
     }
     co_return response;
@@ -93,6 +94,8 @@ class DestinationFixture : public testing::Test, public DestinationCluster {
   std::map<std::string, int64_t> offsets_;
   // The metadata of the offset that was stored last.
   std::string metadata_;
+  // True if clients have committed the offsets here.
+  bool has_moved_ = false;
 };
 
 }  // namespace conclave::link

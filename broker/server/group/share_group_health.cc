@@ -183,6 +183,8 @@ void ShareGroupHealth::UpdateActivities(const std::vector<ShareStatus>& statuses
 }
 
 bool ShareGroupHealth::IsStuck(const ShareStatus& status, MonotonicTime now) const {
+  // The workers of a copied queue run at the source. A worker here would repeat their jobs.
+  if (status.is_copy && !status.has_members) return false;
   const v1::SharePartitionDescription& partition = status.partition;
   if (partition.is_full() && partition.delayed() + partition.archiving() > partition.locked())
     return true;

@@ -98,5 +98,18 @@ TEST(ShareGroupHealthTest, NamesAGroupThatDoesNotStartItsRecords) {
   EXPECT_EQ(findings(1040), 1u);
 }
 
+TEST(ShareGroupHealthTest, ACopiedQueueNeedsNoWorker) {
+  ShareGroupHealth health;
+  ShareStatus status{"g", {}};
+  status.partition.set_waiting(1);
+  status.is_copy = true;
+  for (const int seconds : {0, 200})
+    health.Update({status}, MonotonicTime() + Duration::Seconds(seconds));
+  EXPECT_TRUE(health.findings().empty());
+  status.is_copy = false;
+  health.Update({status}, MonotonicTime() + Duration::Seconds(400));
+  EXPECT_EQ(health.findings().size(), 1u);
+}
+
 }  // namespace
 }  // namespace conclave::broker

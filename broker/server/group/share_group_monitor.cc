@@ -46,8 +46,10 @@ void AddStatuses(const std::string& name, const group::ShareGroup& group,
       } else if (!group.partitions.contains(id)) {
         --lookups_left;
       }
-      if (const share::Progress* progress = group::ProgressOrStart(group, id))
+      if (const share::Progress* progress = group::ProgressOrStart(group, id)) {
         statuses.push_back(StatusOf(name, group, *topic, id.index, *progress));
+        statuses.back().is_copy = metadata.links().CopyingLinkOf(topic_id) != 0;
+      }
     }
   }
 }

@@ -19,6 +19,8 @@ struct ShareStatus {
   bool has_members = false;
   // The number of locks that the leader should list.
   int max_locks = 0;
+  // True if a link copies the topic.
+  bool is_copy = false;
 
   int64_t Unfinished() const {
     return partition.waiting() + partition.locked() + partition.delayed() + partition.archiving();
