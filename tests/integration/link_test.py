@@ -138,6 +138,21 @@ class PlainLinkTest(LinkCase):
         wait_until(lambda: 'has no topic "foreign"' in self.new.cli("link", "status", "tasks").stdout,
                    "the link refuses the topic")
 
+    def test_a_redrive_on_the_copy_changes_nothing(self):
+        self.old.must("queue", "create", "mail", "--partitions", 1)
+        write(self.old, "mail", 1)
+        self.old.must("consume", "mail", "--share-group", "mail", "--count", 1, "--exec", "exit 65")
+        wait_until(lambda: records(self.old, "mail-dead"), "the dead letter is written")
+        self.new.must("link", "create", "mail", *origin(self.old), "--topics", "mail.*")
+        self.addCleanup(self.new.cli, "link", "delete", "mail", "--yes")
+        self.expect_copy(self.old, self.new, "mail", "mail-dead")
+
+        def is_refused():
+            return "Run the redrive at the source" in self.new.cli("queue", "redrive", "mail").stderr
+
+        wait_until(is_refused, "the redrive is refused")
+        self.assertNotIn("mail.redrive", self.new.must("group", "list"))
+
     def test_the_link_names_each_topic_of_the_source_that_it_leaves_behind(self):
         self.link("reused", "--partitions", 1)
         self.new.must("link", "promote", "reused", "reused")

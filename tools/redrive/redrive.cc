@@ -5,7 +5,9 @@
 #include <algorithm>
 #include <cstddef>
 #include <functional>
+#include <string>
 
+#include "client/admin/admin_client.h"
 #include "common/base/bytes/printable.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
@@ -25,6 +27,18 @@ HandledOffsets WithRange(HandledOffsets handled, RangeReader::Bounds range,
   for (const Offset offset : except) handled.Add(std::exchange(range.begin, offset + 1), offset);
   handled.Add(range.begin, range.end);
   return handled;
+}
+
+// After a commit here, the link would never copy the progress of the source's redrives again.
+absl::Status CheckIsNoCopy(AdminSession& admin, const std::string& topic) {
+  v1::DescribeTopicsRequest request;
+  request.add_names(topic);
+  ASSIGN_OR_RETURN(const auto described, admin.Call(&client::AdminClient::DescribeTopics, request));
+  if (described.topics().empty() || !described.topics(0).has_source_cluster_id())
+    return absl::OkStatus();
+  return MakeError(v1::POLICY_VIOLATION, "topic ", Printable(topic),
+                   " is a read-only copy that a link fills. Run the redrive at the source, or "
+                   "first run 'conclave link promote'");
 }
 
 }  // namespace
@@ -48,6 +62,7 @@ absl::Status Redrive::Run() {
   ASSIGN_OR_RETURN(const auto progress, admin_.DescribeShareOffsets(options_.group));
   RETURN_IF_ERROR(policy_.SetProgress(progress));
   RETURN_IF_ERROR(letters_.Open(options_.topic));
+  if (!options_.dry_run) RETURN_IF_ERROR(CheckIsNoCopy(admin_, options_.topic));
   std::set<std::string> unknown(options_.ids.begin(), options_.ids.end());
   RETURN_IF_ERROR(
       letters_.Scan([&](const client::TopicPartition& partition, RangeReader::Bounds range,
