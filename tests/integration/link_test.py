@@ -137,6 +137,7 @@ class PlainLinkTest(LinkCase):
         self.old.must("config", "set", "--group", "crew", "errors.deadletterqueue.topic.name=foreign")
         wait_until(lambda: 'has no topic "foreign"' in self.new.cli("link", "status", "tasks").stdout,
                    "the link refuses the topic")
+        self.refused(self.new, "would discard failed jobs", "link", "promote", "tasks", "--timeout", 1, code=3)
 
     def test_a_redrive_on_the_copy_changes_nothing(self):
         self.old.must("queue", "create", "mail", "--partitions", 1)

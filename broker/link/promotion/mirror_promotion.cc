@@ -91,6 +91,7 @@ Future<absl::StatusOr<v1::MoveLinkGroupsResponse>> MirrorPromotion::MoveGroups(
     // The link does not change the ACLs of a group after it has moved.
     const absl::Status synced = co_await SyncAclsAndGroupSettings();
     if (!synced.ok()) found_.obstacles.emplace_back(synced.message());
+    for (const std::string& group : request.groups()) CheckDeadLetters(group);
   }
   v1::MoveLinkGroupsResponse response;
   found_.AddTo(response);
@@ -326,7 +327,18 @@ void MirrorPromotion::CheckGroups(const v1::PromoteLinkRequest& request) {
                                              " may skip or repeat records. Check it with 'conclave "
                                              "group describe' before you start its workers"));
   }
-  for (const std::string& name : groups) CheckGroup(name, request.accepts_repeats());
+  for (const std::string& name : groups) {
+    CheckGroup(name, request.accepts_repeats());
+    CheckDeadLetters(name);
+  }
+}
+
+void MirrorPromotion::CheckDeadLetters(const std::string& group) {
+  if (!group_omissions_.discarding.contains(group)) return;
+  found_.obstacles.push_back(absl::StrCat(
+      "group ", SourceText(group),
+      " would discard failed jobs, because its topic for dead letters is not set here. 'conclave "
+      "link describe' shows why. Remove that cause, or use 'conclave config set --group'"));
 }
 
 Future<bool> MirrorPromotion::CheckTopics(LogStarts released, PromotionObstacles& found) {
@@ -359,10 +371,11 @@ Future<absl::Status> MirrorPromotion::SyncTheRest(bool promotes_all) {
 }
 
 Future<absl::Status> MirrorPromotion::SyncAclsAndGroupSettings() {
-  for (const auto sync : {&SyncAcls, &SyncGroupSettings}) {
-    CO_ASSIGN_OR_RETURN(const auto omissions, co_await sync(Ends(), after_.groups));
-    found_.warnings.insert(found_.warnings.end(), omissions.begin(), omissions.end());
-  }
+  CO_ASSIGN_OR_RETURN(const auto acls, co_await SyncAcls(Ends(), after_.groups));
+  found_.warnings.insert(found_.warnings.end(), acls.begin(), acls.end());
+  CO_ASSIGN_OR_RETURN(group_omissions_, co_await SyncGroupSettings(Ends(), after_.groups));
+  found_.warnings.insert(found_.warnings.end(), group_omissions_.texts.begin(),
+                         group_omissions_.texts.end());
   co_return absl::OkStatus();
 }
 

@@ -13,6 +13,7 @@
 #include "broker/link/source/source_client.h"
 #include "broker/link/source/source_groups.h"
 #include "broker/link/sync/destination_cluster.h"
+#include "broker/link/sync/group_settings_sync.h"
 #include "broker/link/sync/offset_sync.h"
 #include "broker/link/sync/source_ends.h"
 #include "broker/link/sync/topic_sync.h"
@@ -73,6 +74,8 @@ class MirrorPromotion {
   bool HasStopped(const std::string& name, const SourceGroup& group) const;
   void CheckGroups(const v1::PromoteLinkRequest& request);
   void CheckGroup(const std::string& name, bool accepts_repeats);
+  // Call it after SyncAclsAndGroupSettings().
+  void CheckDeadLetters(const std::string& group);
   void CheckNewTopics(const TopicOmissions& omissions);
   Future<absl::Status> CheckOffsetsInOtherTopics(const v1::MoveLinkGroupsRequest& request,
                                                  const TopicOmissions& omissions);
@@ -95,6 +98,7 @@ class MirrorPromotion {
   // True if the mirrors had reached the ends of the last observation.
   bool are_topics_copied_ = false;
   std::vector<uint64_t> commits_;
+  GroupOmissions group_omissions_;
   PromotionObstacles found_;
 };
 

@@ -50,11 +50,19 @@ void PlanGroupSettings(const std::string& name, const SourceSettings& source, co
 }
 
 Future<absl::Status> SyncSomeGroups(const LinkClusters& ends, const MirroredGroups& groups,
-                                    std::vector<std::string> names,
-                                    std::vector<std::string>& omissions) {
-  const auto omit = [&](const std::string& name, const auto& why) {
-    omissions.push_back(
-        absl::StrCat("some settings of group ", SourceText(name), " are not copied: ", why));
+                                    std::vector<std::string> names, GroupOmissions& omissions) {
+  const auto omit = [&](const v1::UpdateLinkRequest::Group& group, const auto& why) {
+    const bool discards =
+        group.configs().contains(kDeadLetterTopic) &&
+        !group.configs().at(kDeadLetterTopic).empty() &&
+        !ends.local.image().ConfigsOfGroup(group.name()).contains(kDeadLetterTopic);
+    if (discards) omissions.discarding.insert(group.name());
+    omissions.texts.push_back(
+        absl::StrCat(discards ? "the topic for dead letters of group " : "some settings of group ",
+                     SourceText(group.name()),
+                     discards ? " is not set here, so the group would discard failed jobs: "
+                              : " are not copied: ",
+                     why));
   };
   CO_ASSIGN_OR_RETURN(const auto all, co_await ReadSettings(ends.source, "", SettingsOwner::kGroup,
                                                             std::move(names)));
@@ -62,19 +70,22 @@ Future<absl::Status> SyncSomeGroups(const LinkClusters& ends, const MirroredGrou
   request.set_link_id(ends.link.id());
   for (const auto& [name, read] : all) {
     if (read.ok())
-      PlanGroupSettings(name, *read, ends.local.image().ConfigsOfGroup(name), request, omissions);
-    if (!read.ok()) omit(name, read.status().message());
+      PlanGroupSettings(name, *read, ends.local.image().ConfigsOfGroup(name), request,
+                        omissions.texts);
+    if (!read.ok())
+      omissions.texts.push_back(absl::StrCat("some settings of group ", SourceText(name),
+                                             " are not copied: ", read.status().message()));
   }
   if (request.groups().empty()) co_return absl::OkStatus();
   const AclScope scope = co_await AclScope::Find(ends, groups);
   for (const auto& group : std::exchange(*request.mutable_groups(), {})) {
     if (ends.local.image().feature_level() < kCutLevel) {
-      omit(group.name(), "run 'conclave cluster upgrade'");
+      omit(group, "run 'conclave cluster upgrade'");
     } else if (!groups.contains(group.name()) || groups.at(group.name()).has_other_topics) {
       // Otherwise the source could change any group here by committing an offset under its name.
-      omit(group.name(), "it has other offsets here than those that the link copies");
+      omit(group, "it has other offsets here than those that the link copies");
     } else if (scope.groups_with_own_acls.contains(group.name())) {
-      omit(group.name(),
+      omit(group,
            "it has ACLs of its own here. To allow it, run 'conclave link alter --groups' with this "
            "group and all others that the link should copy");
     } else {
@@ -85,17 +96,17 @@ Future<absl::Status> SyncSomeGroups(const LinkClusters& ends, const MirroredGrou
   CO_ASSIGN_OR_RETURN(const auto response, co_await ends.local.Update(request));
   for (int i = 0; i < request.groups_size(); ++i) {
     if (response.results(i).code() != v1::NONE)
-      omit(request.groups(i).name(), response.results(i).message());
+      omit(request.groups(i), response.results(i).message());
   }
   co_return absl::OkStatus();
 }
 
 }  // namespace
 
-Future<absl::StatusOr<std::vector<std::string>>> SyncGroupSettings(const LinkClusters& ends,
-                                                                   const MirroredGroups& groups) {
+Future<absl::StatusOr<GroupOmissions>> SyncGroupSettings(const LinkClusters& ends,
+                                                         const MirroredGroups& groups) {
   constexpr size_t kSettingsAtOnce = 100;
-  std::vector<std::string> omissions;
+  GroupOmissions omissions;
   std::vector<std::string> names;
   for (const auto& [name, group] : groups) {
     if (group.error.ok() && group.can_have_settings && !group.positions.empty() &&
