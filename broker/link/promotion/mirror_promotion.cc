@@ -25,6 +25,8 @@
 #include "common/data/link/name_filter.h"
 #include "common/data/metadata/acl.h"
 #include "common/data/metadata/link_state.h"
+#include "common/data/metadata/partition_tier.h"
+#include "common/data/metadata/topic.h"
 #include "conclave/internal/link_updates.pb.h"
 #include "conclave/v1/security_types.pb.h"
 #include "glog/logging.h"
@@ -276,6 +278,7 @@ Future<bool> MirrorPromotion::FindObstacles(const v1::PromoteLinkRequest& reques
   // write records that the mirror misses.
   PromotionObstacles last;
   co_await CheckTopics(StartsToRelease(topics_, copies_, after_.ends), last);
+  if (last.obstacles.empty()) CheckDeletions(request.accepts_repeats());
   found_.has_seen_writes |= last.has_seen_writes;
   found_.obstacles.insert(found_.obstacles.end(), last.obstacles.begin(), last.obstacles.end());
   co_return true;
@@ -392,6 +395,27 @@ Future<bool> MirrorPromotion::NameOpenTransactions() {
                                               " at the source"));
   }
   co_return true;
+}
+
+// A deletion waits in the leader's memory until the bucket has it. After the promotion, a new
+// leader would not repeat it.
+void MirrorPromotion::CheckDeletions(bool accepts_repeats) {
+  for (const auto& [name, linked] : topics_) {
+    const Topic* topic = local_.image().FindTopicById(linked.id);
+    for (int32_t i = 0; topic != nullptr && i < linked.partitions; ++i) {
+      const v1::CopyReport* copy = FindCopy(topics_, copies_, {name, i});
+      if (copy == nullptr || !copy->has_copied_start() ||
+          copy->copied_start() >= copy->source_start() ||
+          !PartitionTier::Of(local_.image(), *topic, PartitionIndex(i)).LimitsDeletion())
+        continue;
+      (accepts_repeats ? found_.warnings : found_.obstacles)
+          .push_back(absl::StrCat(
+              name, "-", i, " still has the records before offset ", copy->source_start(),
+              ", which the source has deleted. If that lasts, see 'conclave bucket status'",
+              accepts_repeats ? "" : ", or use --accept-repeats"));
+      break;
+    }
+  }
 }
 
 void MirrorPromotion::CheckBucket(bool is_forced) {

@@ -82,6 +82,7 @@ class MirrorPromotion {
   Future<bool> WarnOfLocalGroups();
   Future<bool> WarnOfUnselectedGroups();
   Future<bool> WarnOfUncopiedSettings();
+  void CheckDeletions(bool accepts_repeats);
   void CheckBucket(bool is_forced);
   void WarnOfDeniedWrites();
   Future<absl::Status> Commit(const v1::PromoteLinkRequest& request);

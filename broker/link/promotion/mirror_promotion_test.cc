@@ -111,5 +111,15 @@ TEST_F(MirrorPromotionTest, AnOffsetBeyondItsLeaderEpochWaitsForTheOperator) {
   EXPECT_FALSE(promoted_);
 }
 
+TEST_F(MirrorPromotionTest, WaitsUntilTheBucketHasTheDeletionsOfTheSource) {
+  Replay(metadata_testing::BatchOf().Tiered(metadata_testing::TopicNumber(1), 3));
+  report_.set_source_start(source_.log_start = 2);
+  report_.set_copied_start(0);
+  EXPECT_THAT(Promote().obstacles(), Contains(HasSubstr("still has the records before offset 2")));
+  EXPECT_FALSE(promoted_);
+  report_.set_copied_start(2);
+  EXPECT_THAT(Promote().obstacles(), testing::IsEmpty());
+}
+
 }  // namespace
 }  // namespace conclave::link

@@ -150,8 +150,8 @@ void AddCutOverCommands(LinkCommandGroup& commands, LinkOptions& options) {
       ->OneValuePerUse()
       ->Check(GroupName());
   promote.AddFlag("--accept-repeats", options.accepts_repeats,
-                  "Promote even if share groups get finished records again, or Flink cannot repeat "
-                  "its last commit");
+                  "Promote even if share groups get finished records again, deleted records stay "
+                  "in the bucket, or Flink cannot repeat its last commit");
   promote.AddOption("--quiet-seconds", options.quiet_seconds,
                     "If the command has seen a producer, the source must then get no record for so "
                     "long (default: 15)");
