@@ -22,6 +22,7 @@
 #include "conclave/v1/link_reports.pb.h"
 #include "conclave/v1/security_types.pb.h"
 #include "controller/core/recovery/recovered_metadata.h"
+#include "controller/core/topics/topic_changes.h"
 #include "controller/link/copied_acls.h"
 #include "controller/link/link_status.h"
 #include "controller/link/linked_topics.h"
@@ -121,6 +122,20 @@ TEST_F(LinkChangesTest, ATieredCopyOfACompactedTopicKeepsAllRecords) {
   EXPECT_EQ(image_.FindTopic("t")->configs.at("retention.ms"), "-1");
   EXPECT_EQ(follow("delete"), v1::NONE);
   EXPECT_EQ(image_.FindTopic("t")->configs.at("retention.ms"), "60000");
+}
+
+TEST_F(LinkChangesTest, ATopicThatIsCopiedAgainKeepsItsOwnSettings) {
+  v1::AlterConfigsRequest alter;
+  alter.set_resource(v1::CONFIG_RESOURCE_TOPIC);
+  alter.set_name("t");
+  (*alter.mutable_set())["unclean.leader.election.enable"] = "true";
+  const auto altered = AlterConfigs(image_, {}, alter, {});
+  ASSERT_EQ(altered.status(), absl::OkStatus());
+  Apply(altered->batches);
+  Apply({metadata_testing::BatchOf().DeleteTopic(id_.topic, "t").batch()});
+  ASSERT_EQ(Follow("t"), v1::NONE);
+  EXPECT_NE(image_.FindTopic("t")->id, id_.topic);
+  EXPECT_TRUE(image_.FindTopic("t")->own_configs.contains("unclean.leader.election.enable"));
 }
 
 TEST_F(LinkChangesTest, TakesNoTopicOverUnasked) {

@@ -10,6 +10,7 @@
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/random/random.h"
+#include "common/base/types/ids.h"
 #include "common/base/types/strong_int.h"
 #include "common/data/config/topic_config.h"
 #include "common/data/link/followed_settings.h"
@@ -40,6 +41,19 @@ std::multimap<std::string, v1::Acl> AclsToTakeOver(const MetadataImage& image,
       acls.emplace(acl.name(), acl);
   }
   return acls;
+}
+
+// Returns the copies that an operator has deleted, by their former names. Of several copies with
+// one name, it returns the last one.
+std::map<std::string, TopicId> DeletedCopiesOf(const MetadataImage& image, uint64_t link) {
+  std::map<std::string, TopicId> copies;
+  for (const TopicId id : image.links().TopicsOf(link)) {
+    const auto& deletion = image.FindTopicIncludingDeleted(id)->deletion;
+    if (!deletion) continue;
+    TopicId& last = copies.try_emplace(deletion->name, id).first->second;
+    if (image.FindTopicIncludingDeleted(last)->deletion->unix_ms < deletion->unix_ms) last = id;
+  }
+  return copies;
 }
 
 // Plans the changes of one request on a copy of the metadata, so that each sees the earlier ones.
@@ -91,7 +105,18 @@ class TopicFollower {
     return record;
   }
 
+  // Operators delete a copy so that the link copies it again. It must not lose settings such as
+  // remote.storage.enable then, unless the controller refuses them now.
   absl::Status Create(const Wanted& wanted) {
+    ConfigMap kept;
+    if (const auto deleted = deleted_.find(wanted.name()); deleted != deleted_.end())
+      kept = image_.FindTopicIncludingDeleted(deleted->second)->own_configs;
+    std::erase_if(kept, [](const auto& entry) { return IsFollowedSetting(entry.first); });
+    if (!kept.empty() && CreateWith(wanted, kept).ok()) return absl::OkStatus();
+    return CreateWith(wanted, {});
+  }
+
+  absl::Status CreateWith(const Wanted& wanted, const ConfigMap& kept) {
     v1::CreateTopicsRequest request;
     v1::NewTopic& topic = *request.add_topics();
     topic.set_name(wanted.name());
@@ -99,6 +124,7 @@ class TopicFollower {
     const ConfigMap own =
         MissingSettings(SettingsOf(wanted), {}, image_.DefaultsOfTopic(wanted.name()));
     topic.mutable_configs()->insert(own.begin(), own.end());
+    topic.mutable_configs()->insert(kept.begin(), kept.end());
     auto change = CreateTopics(image_, reports_, request, Requester::kUser, random_, now_);
     RETURN_IF_ERROR(StatusFromError(change.response.topics(0).error()));
     // One batch creates the topic and links it, so that no producer can write in between.
@@ -169,6 +195,7 @@ class TopicFollower {
   const v1::LinkRecord& link_;
   const NameFilter filter_{link_.settings()};
   const std::multimap<std::string, v1::Acl> acls_ = AclsToTakeOver(image_, link_);
+  const std::map<std::string, TopicId> deleted_ = DeletedCopiesOf(image_, link_.id());
   const Now now_;
   Random random_;
   Batches batches_;

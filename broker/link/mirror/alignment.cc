@@ -65,7 +65,8 @@ v1::LinkedPartitionRecord WithRewind(const SourceAndMirror& logs, v1::LinkedPart
   record.set_problem(absl::StrCat(
       "the copy must go back to offset ", rewind.offset(),
       ", but later records are in the bucket or have expired. Save the records that you need with "
-      "'conclave consume', and delete the topic here. The link then copies it again"));
+      "'conclave consume', and delete the topic here, without --purge. The link then copies it "
+      "again"));
   return record;
 }
 
