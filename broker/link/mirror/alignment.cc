@@ -78,7 +78,12 @@ Future<absl::StatusOr<v1::LinkedPartitionRecord>> PlanAlignment(const SourceAndM
   copying.set_state(v1::COPY_STATE_COPYING);
   copying.set_begin_offset(logs.bounds.start.value());
   copying.set_complete_unix_ms(logs.source.executor().clock().WallNow().unix_millis());
-  const bool has_nothing = logs.log.start == logs.log.end && logs.log.end <= logs.bounds.start;
+  // If the source has deleted all offsets of this log, there is nothing to compare. The records are
+  // set aside if a rewind is possible. Otherwise the log follows the deletion.
+  const bool has_nothing = logs.log.end <= logs.bounds.start &&
+                           (logs.log.start == logs.log.end ||
+                            (record.state() == v1::COPY_STATE_ALIGNING &&
+                             !logs.log.open_transaction && !logs.target.CanRewind(Offset(0))));
   if (has_nothing || record.state() == v1::COPY_STATE_SKIPPING) co_return copying;
   v1::LinkRewind rewind;
   if (record.state() == v1::COPY_STATE_RESTARTING) co_return WithRewind(logs, record, rewind);

@@ -38,7 +38,7 @@ class PartitionMirrorTest : public testing::Test, public MirrorTarget {
     return state;
   }
   Future<absl::StatusOr<std::set<std::string>>> ListGroups() override { co_return local_groups_; }
-  bool CanRewind(Offset) const override { return true; }
+  bool CanRewind(Offset) const override { return can_rewind_; }
   Future<absl::StatusOr<BatchRange>> Read(Offset from) override {
     BatchRange range = log_;
     std::erase_if(range.batches,
@@ -68,6 +68,7 @@ class PartitionMirrorTest : public testing::Test, public MirrorTarget {
   BatchRange log_;
   Offset start_;
   bool is_paused_ = false;
+  bool can_rewind_ = true;
   bool is_compacted_ = false;
   Duration tombstone_retention_ = Duration::Seconds(86'400);
   uint64_t fetched_bytes_ = 0;
@@ -133,6 +134,17 @@ TEST_F(ShortTombstonesTest, TheEndOfCompactionBringsNoTombstoneBack) {
   is_compacted_ = false;
   RunSeconds(5);
   EXPECT_EQ(record_.state(), v1::COPY_STATE_MISSED_TOMBSTONES);
+}
+
+TEST_F(PartitionMirrorTest, ATakenOverLogContinuesIfTheSourceHasDeletedAllItsRecords) {
+  can_rewind_ = false;
+  record_.set_state(v1::COPY_STATE_ALIGNING);
+  source_.values += "d";
+  source_.log_start = 3;
+  RunSeconds(5);
+  EXPECT_EQ(record_.state(), v1::COPY_STATE_COPYING);
+  EXPECT_EQ(start_, Offset(3));
+  EXPECT_EQ(log_.end, Offset(4));
 }
 
 TEST_F(PartitionMirrorTest, WaitsBeforeItBelievesThatTheSourceIsShorter) {
