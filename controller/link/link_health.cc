@@ -80,6 +80,19 @@ void AddLateWriteFindings(v1::LinkStatus& status) {
   }
 }
 
+// A finished link lists only the groups that have read further at the source than here.
+void AddLateReaderFinding(v1::LinkStatus& status) {
+  if (status.sync().groups().empty()) return;
+  AddLinkFinding(status, v1::HEALTH_PROBLEM_LINK_OMITS,
+                 absl::StrCat("has promoted its topics, but group ", status.sync().groups(0).name(),
+                              " has read further at the source than here."),
+                 "A consumer has continued at the source, or the group was rewound here.",
+                 "Stop the consumers at the source. To avoid repeats, set the offsets here with "
+                 "'conclave offsets set'. " +
+                     LinkCommand(status, "status") + " lists all such groups.")
+      .set_is_warning(true);
+}
+
 // This is only a warning, because the source of a finished link may have been shut down.
 void AddBlindWatchFinding(v1::LinkStatus& status) {
   const bool fails = status.sync().failing_ms() >= kLinkFailingMs;
@@ -95,7 +108,11 @@ void AddBlindWatchFinding(v1::LinkStatus& status) {
 
 void AddLinkFindings(v1::LinkStatus& status) {
   AddLateWriteFindings(status);
-  if (status.link().is_finished()) return AddBlindWatchFinding(status);
+  if (status.link().is_finished()) {
+    // The broker's report has a cut until it learns of the last promotion.
+    if (!status.sync().has_cut()) AddLateReaderFinding(status);
+    return AddBlindWatchFinding(status);
+  }
   const bool has_stopped = AddPartitionFinding(status, v1::LinkedTopicStatus::STOPPED);
   const bool fails = AddPartitionFinding(status, v1::LinkedTopicStatus::FAILING);
   if (!fails && status.sync().failing_ms() >= kLinkFailingMs) {

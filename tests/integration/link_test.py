@@ -128,6 +128,14 @@ class PlainLinkTest(LinkCase):
         self.new.must("offsets", "set", "late", "promoted", "--to", 20)
         self.new.must("link", "move-group", "promoted", "late")
 
+    def test_health_names_a_group_that_continues_at_the_source(self):
+        self.link("assigned", "--partitions", 1)
+        self.old.must("offsets", "set", "loner", "assigned", "--to", 5)
+        self.assertIn("group loner commits without members", self.new.must("link", "promote", "assigned"))
+        self.old.must("offsets", "set", "loner", "assigned", "--to", 20)
+        wait_until(lambda: "group loner has read further" in self.new.cli("cluster", "health").stdout,
+                   "health names the group")
+
     def test_a_share_group_gets_its_settings_but_no_foreign_topic(self):
         self.link("tasks", "--partitions", 1)
         self.old.must("consume", "tasks", "--share-group", "crew", "--count", 1)

@@ -204,6 +204,11 @@ void MirrorPromotion::CheckGroup(const std::string& name, bool accepts_repeats) 
   if (!after_.groups.contains(name)) return;
   const MirroredGroup& group = after_.groups.at(name);
   found_.CheckGroupStart(name, group, topics_, after_.ends, copies_, local_.image().links());
+  if (group.has_only_offsets && !group.HasMoved())
+    found_.warnings.push_back(absl::StrCat(
+        "group ", SourceText(name),
+        " commits without members, so the link cannot see whether its consumers have stopped. If "
+        "one still runs at the source, the group repeats its further records here"));
   if (!group.is_share_group) return;
   found_.CheckFinishedRecords(name, group, accepts_repeats);
   found_.CheckQuietPartitions(name, group, after_.ends, accepts_repeats);

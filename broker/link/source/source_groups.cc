@@ -116,6 +116,7 @@ Future<absl::StatusOr<SourceGroups>> ReadGroups(SourceClient& source, GroupQuery
                             "a group is moving to another coordinator at the source");
       SourceGroup& group = groups[listed.group_id];
       group.has_members = listed.group_state != "Empty" && listed.group_state != "Dead";
+      group.has_only_offsets = listed.protocol_type.empty();
       group.is_share_group = listed.protocol_type == "share";
       group.can_have_settings =
           group.is_share_group || absl::EqualsIgnoreCase(listed.group_type, "consumer");

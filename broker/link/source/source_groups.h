@@ -38,6 +38,9 @@ struct SourceGroup {
   };
 
   bool has_members = false;
+  // True if no member has ever joined the group, because its consumers assign partitions
+  // themselves.
+  bool has_only_offsets = false;
   bool is_share_group = false;
   // Classic groups have no settings, and old sources do not know the request for them.
   bool can_have_settings = false;

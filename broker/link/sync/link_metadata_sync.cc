@@ -66,6 +66,24 @@ std::vector<std::string> DescribeUnwatched(const LinkClusters& ends) {
   return names;
 }
 
+// Returns the groups that have read further at the source than here, in topics of a planned
+// promotion. It stores no offset.
+Future<absl::StatusOr<MirroredGroups>> FindLateReaders(const LinkClusters& ends) {
+  LinkedTopics topics = LinkedTopicsOf(ends.local.image(), ends.link.id());
+  std::erase_if(topics, [](const auto& entry) { return entry.second.record.was_forced(); });
+  CO_ASSIGN_OR_RETURN(const SourceGroups newest,
+                      co_await ReadLinkedGroups(ends, topics, /*requires_stable=*/false));
+  const MirrorReports no_copies;
+  const MirroredGroups unknown;
+  const OffsetRound round{topics, no_copies, newest, newest, unknown};
+  MirroredGroups groups = co_await StoreOffsets(ends, round);
+  // An operator may have deleted a group here.
+  for (auto& [name, group] : groups)
+    std::erase_if(group.left_behind, [](const auto& entry) { return !entry.second.here; });
+  std::erase_if(groups, [](const auto& entry) { return entry.second.left_behind.empty(); });
+  co_return groups;
+}
+
 }  // namespace
 
 Future<bool> LinkMetadataSync::Run() {
@@ -90,6 +108,7 @@ Future<bool> LinkMetadataSync::Run() {
 Future<absl::Status> LinkMetadataSync::RunRound(v1::LinkRecord link) {
   is_finished_ = link.is_finished();
   if (is_finished_) omissions_.clear();
+  if (!is_finished_) late_readers_.clear();
   if (link.settings().is_paused() && link.promoted_topics().empty()) co_return absl::OkStatus();
   if (source_ == nullptr || !source_->Serves(link)) {
     CO_ASSIGN_OR_RETURN(source_, open_(link));
@@ -104,6 +123,11 @@ Future<absl::Status> LinkMetadataSync::RunRound(v1::LinkRecord link) {
   unwatched_ = DescribeUnwatched(ends);
   if (link.settings().is_paused()) co_return absl::OkStatus();
   if (!link.is_finished()) CO_RETURN_IF_ERROR(co_await CopyAll(ends));
+  if (link.is_finished()) {
+    // A source that fails does not end the report.
+    auto readers = co_await FindLateReaders(ends);
+    if (readers.ok()) late_readers_ = *std::move(readers);
+  }
   succeeded_at_ = executor_.clock().Now();
   co_return absl::OkStatus();
 }
@@ -138,6 +162,13 @@ v1::LinkSyncReport LinkMetadataSync::Report() const {
       report.add_omissions((*texts)[i]);
   }
   report.mutable_late_writes()->Add(late_writes_.begin(), late_writes_.end());
+  for (const auto& [name, group] : late_readers_) {
+    if (report.groups_size() == 1000) break;
+    v1::LinkedGroup& listed = *report.add_groups();
+    listed.set_name(SourceText(name));
+    listed.set_has_members_at_source(group.has_members_at_source);
+    listed.set_differing_partitions(static_cast<int32_t>(group.left_behind.size()));
+  }
   if (is_finished_) return report;
   *report.mutable_cut() = offsets_.Report();
   const v1::LinkRecord* link = local_.image().links().Find(link_);

@@ -58,6 +58,8 @@ class LinkMetadataSync {
   std::vector<std::string> omissions_;
   std::vector<std::string> unwatched_;
   std::vector<v1::LateWrites> late_writes_;
+  // Only for a finished link: the groups that have read further at the source than here.
+  MirroredGroups late_readers_;
   Future<bool> running_;
 };
 

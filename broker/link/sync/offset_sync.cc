@@ -107,6 +107,7 @@ struct OffsetWriter : OffsetRound {
     copied.is_share_group = source.is_share_group;
     copied.can_have_settings = source.can_have_settings;
     copied.has_members_at_source = source.has_members;
+    copied.has_only_offsets = source.has_only_offsets;
     for (auto next = source.offsets.begin(); next != source.offsets.end() && copied.error.ok();) {
       v1::CopyOffsetsRequest request;
       request.set_group(name);

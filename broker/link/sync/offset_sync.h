@@ -42,6 +42,8 @@ struct MirroredGroup {
   bool is_share_group = false;
   bool can_have_settings = false;
   bool has_members_at_source = false;
+  // See SourceGroup.
+  bool has_only_offsets = false;
   bool has_members_here = false;
   // True if the group has offsets in topics that the link does not mirror, or has made its own
   // progress in this cluster.
