@@ -77,6 +77,7 @@ class BucketTest(unittest.TestCase):
         self.assertEqual(run(*kafka, "-o", "s@1000").stdout.split(), values(0, 300))
         self.assertEqual({it["name"]: it["use"] for it in cluster.json("bucket", "status")["topics"]}["t"], "draining")
         self.assertIn("only in the bucket", cluster.cli("bucket", "unset").stderr)
+        self.assertIn("link pause", cluster.cli("bucket", "unset").stderr)
         self.assertIn("cannot be compacted", cluster.cli("topic", "alter", "t", "--set", "cleanup.policy=compact").stderr)
         self.assertIn("cannot be compacted", cluster.cli("config", "set", "log.cleanup.policy=compact", "--allow-deletion").stderr)
 

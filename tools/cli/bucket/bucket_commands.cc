@@ -191,6 +191,11 @@ int UnsetBucket(const Globals& globals, bool allow_deletion) {
     request.set_action(v1::AlterBucketRequest::UNSET);
     request.set_allow_deletion(allow_deletion);
     const auto response = session.Call(&client::AdminClient::AlterBucket, request);
+    // This cluster does not know which links read from it.
+    if (allow_deletion ? response.ok() : ErrorCodeOf(response.status()) == v1::POLICY_VIOLATION)
+      std::cerr
+          << "conclave: if a link copies this cluster, --allow-deletion deletes the records "
+             "in its copy, too. To keep them, run 'conclave link pause' there, and save them.\n";
     if (!response.ok()) return Report(response.status());
     return PrintResult(
         globals, {{"url", Json()}},
