@@ -106,8 +106,12 @@ bool MayRemoveLastCopy(const MetadataImage& image, const PartitionId& id, const 
       !PartitionTier::Of(image, *image.FindTopicIncludingDeleted(id.topic), id.index).HasRecords())
     return false;
   const Partition& before = *image.FindPartition(id);
+  // The copy in another directory starts at the end of the tier, as every new replica does.
+  if (after.future() != nullptr &&
+      (before.future() == nullptr || *before.future() != *after.future()))
+    return true;
   return std::ranges::any_of(before.replicas, [&](const PartitionReplica& replica) {
-    return before.InIsr(replica.broker) &&
+    return (before.InIsr(replica.broker) || !before.IsBeingAdded(replica.broker)) &&
            std::ranges::count(after.Target(), replica.broker, &PartitionReplica::broker) == 0;
   });
 }

@@ -45,8 +45,8 @@ Partition CancelMove(const MetadataImage& image, const Partition& before);
 bool AddChange(const MetadataImage& image, const PartitionId& id, Partition after,
                BatchBuilder& builder);
 
-// Returns true if the move in `after` removes a working replica, although that may have the last
-// copy of records which the bucket has lost.
+// Returns true if the move in `after` removes a log, although that may have the last copy of
+// records which the bucket has lost. Stopped replicas and moves between directories count, too.
 bool MayRemoveLastCopy(const MetadataImage& image, const PartitionId& id, const Partition& after);
 
 }  // namespace conclave::controller

@@ -283,7 +283,8 @@ absl::StatusOr<Change<v1::ReassignPartitionsResponse>> ReassignPartitions(
       return MakeError(
           v1::POLICY_VIOLATION,
           "the move would remove a replica that may have the last copy of records, because the "
-          "bucket lacks objects. Repair that first; see 'conclave bucket status'");
+          "bucket lacks objects. Repair that first; see 'conclave bucket status'. If the bucket is "
+          "gone for good, 'conclave bucket unset' names the steps. You can still add replicas");
     const Partition& before = *image.FindPartition(id);
     if (!request.cancel() || before.IsMoving())
       FillReassignment(image, id, before, after, *change.response.add_partitions());
