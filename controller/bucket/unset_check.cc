@@ -33,6 +33,16 @@ std::string AdviceOnLongerLogs(const MetadataImage& image, const BrokerAnswers& 
     for (const v1::LogDescription& log : answer->logs())
       sizes[PartitionOfLog(log)].emplace(log.size_bytes(), broker);
   }
+  // While the bucket lacks objects, no replica may leave; see MayRemoveLastCopy(). Only a leader's
+  // log start makes other replicas delete records, so the longest log is safe while it leads.
+  const char* const steps =
+      image.bucket().record().is_incomplete()
+          ? "first make that broker the leader: name it first in 'conclave topic reassign --to', "
+            "and run 'conclave topic elect-leader --preferred'. Then unset the bucket, at once "
+            "make that "
+            "broker the only replica, and add the others afterwards"
+          : "first make that broker the only replica with 'conclave topic reassign', and add the "
+            "others afterwards";
   uint64_t most = 0;
   std::string advice;
   for (const auto& [id, replicas] : sizes) {
@@ -41,12 +51,10 @@ std::string AdviceOnLongerLogs(const MetadataImage& image, const BrokerAnswers& 
     const Topic& topic = *image.FindTopicIncludingDeleted(id.topic);
     if (!PartitionTier::Of(image, topic, id.index).HasRecords()) continue;
     most = difference;
-    advice =
-        absl::StrCat(". Only records that all replicas have on their disks are then safe. Broker ",
-                     replicas.rbegin()->second.value(), " has ", most, " bytes more of ",
-                     topic.name, "-", id.index.value(),
-                     " than another one. To keep such records, first make that broker the only "
-                     "replica with 'conclave topic reassign', and add the others afterwards");
+    advice = absl::StrCat(
+        ". Only records that all replicas have on their disks are then safe. Broker ",
+        replicas.rbegin()->second.value(), " has ", most, " bytes more of ", topic.name, "-",
+        id.index.value(), " than another one. To keep such records, ", steps);
   }
   return advice;
 }

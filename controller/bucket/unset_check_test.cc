@@ -83,5 +83,20 @@ TEST_F(UnsetCheckTest, NamesAReplicaThatHasMoreRecordsThanAnother) {
   EXPECT_THAT(WhyRefused(), ::testing::HasSubstr("Broker 2 has 70 bytes more"));
 }
 
+TEST_F(UnsetCheckTest, DoesNotAdviseAMoveThatAnIncompleteBucketForbids) {
+  LogOn(1).set_size_bytes(30);
+  EXPECT_THAT(WhyRefused(), ::testing::HasSubstr("first make that broker the only replica"));
+  BatchOf upgrade;
+  v1::FeatureLevelRecord& level = *upgrade.Add().mutable_feature_level();
+  level.set_feature_level(kCutLevel);
+  level.set_required_level(kCutLevel);
+  Apply(upgrade);
+  BatchOf loss;
+  (*loss.Add().mutable_bucket() = image_.bucket().record()).set_is_incomplete(true);
+  Apply(loss);
+  EXPECT_THAT(std::string(CheckUnsetLosesNothing(image_, answers_).message()),
+              ::testing::HasSubstr("first make that broker the leader"));
+}
+
 }  // namespace
 }  // namespace conclave::controller
