@@ -65,6 +65,8 @@ Future<absl::Status> LogFromTierLoader::Reset(Offset offset,
                                               v1::RememberedProducers producers) {
   constexpr Duration kPollInterval = Duration::Milliseconds(10);
   CO_ASSIGN_OR_RETURN(const Replica* const old, Get());
+  // The log may have the last copy of records that the bucket has lost.
+  if (old->metadata().tier.is_incomplete) set_aside_from = Offset(0);
   LOG(WARNING) << old->name() << ": the log ends at offset " << old->reader().end()
                << " and does not continue the records in the bucket, which end at offset "
                << old->metadata().tier.end() << ". The broker starts a new log at offset " << offset

@@ -244,5 +244,21 @@ TEST_F(PartitionUploaderTest, ALeaderWithoutAMarkerAndWithoutItsManifestUploadsA
   EXPECT_EQ(Report().failing(), 0);
 }
 
+TEST_F(PartitionUploaderTest, AnElectedReplicaSetsItsLogAsideIfTheBucketLacksObjects) {
+  AppendCommitted(3);
+  UploadAsEarlierLeader(
+      PatchBatch(log_testing::MakeBatch({.records = 5}), Offset(0), LeaderEpoch(0)));
+  metadata_testing::BatchOf loss;
+  (*loss.Add().mutable_bucket() = image_.bucket().record()).set_is_incomplete(true);
+  Replay(loss);
+  replica_.EndRole();
+  RunSeconds(5);
+  EXPECT_EQ(replica_.log().log_start(), Offset(5));
+  const auto& saved = replica_.context().set_aside.entries();
+  ASSERT_EQ(saved.size(), 1u);
+  EXPECT_EQ(saved[0].first, Offset(0));
+  EXPECT_EQ(saved[0].end, Offset(3));
+}
+
 }  // namespace
 }  // namespace conclave::broker
