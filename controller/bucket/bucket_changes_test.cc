@@ -159,5 +159,22 @@ TEST_F(BucketChangesTest, AnInterruptedRestoreWritesNothingAndCanBeRepeated) {
   EXPECT_TRUE(Report()->empty());
 }
 
+TEST_F(BucketChangesTest, ARestorePurgesNoProtectedTopic) {
+  using metadata_testing::BatchOf;
+  const TopicId id = metadata_testing::TopicNumber(1);
+  Apply({BatchOf().Register(1).batch()});
+  Apply({BatchOf()
+             .Fenced(1, 2, false)
+             .Topic(id, "t")
+             .Whole(id, 0, metadata_testing::PartitionOn({1}))
+             .batch()});
+  request_.mutable_bucket()->set_owner(2);
+  request_.mutable_backup()->set_next_producer_id(5);
+  request_.set_allow_deletion(true);
+  EXPECT_EQ(Report().status(), absl::OkStatus());
+  Apply({BatchOf().TopicConfig(id, "deletion.protection", "true").batch()});
+  EXPECT_EQ(ErrorCodeOf(Report().status()), v1::POLICY_VIOLATION);
+}
+
 }  // namespace
 }  // namespace conclave::controller

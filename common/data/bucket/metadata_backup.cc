@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/base/error/error.h"
+#include "common/data/config/topic_config.h"
 #include "common/data/feature/release.h"
 #include "common/data/metadata/partition.h"
 #include "common/data/metadata/partition_tier.h"
@@ -91,9 +92,17 @@ absl::Status CheckMaySetBucket(const MetadataImage& image, const std::string& ur
     return MakeError(v1::POLICY_VIOLATION, "the cluster has the bucket ", present.url(),
                      " already. If that bucket has a new address, run 'conclave bucket move URL'");
   }
-  if (!is_restore || allow_deletion) return absl::OkStatus();
+  if (!is_restore) return absl::OkStatus();
   for (const auto& [id, topic] : image.topics_including_deleted()) {
     if (IsInternalTopicName(topic->name)) continue;
+    if (!topic->deletion && IsProtectedFromDeletion(topic->configs)) {
+      return MakeError(
+          v1::POLICY_VIOLATION, "a restore or a rehearsal purges all topics, but topic ",
+          topic->name,
+          " is protected against deletion. Use a new cluster, or first run 'conclave topic alter ",
+          topic->name, " --set ", kDeletionProtection, "=false'");
+    }
+    if (allow_deletion) continue;
     return MakeError(v1::POLICY_VIOLATION,
                      "a restore needs a cluster without topics, but this one has the topic ",
                      topic->name,
