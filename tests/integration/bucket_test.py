@@ -360,6 +360,21 @@ class BucketTest(unittest.TestCase):
         self.assertEqual([os.path.exists(f"{it}/moved-to") for it in (self.directory, moved)], [True, False])
         self.assertEqual(self.read(cluster, "t"), values(0, 100))
 
+    def test_a_move_to_a_damaged_copy_fails(self):
+        cluster = self.start()
+        self.create(cluster, "t")
+        self.produce(cluster, "t", 0, 100)
+        self.wait_until_only_in_bucket(cluster, "t", 100)
+        moved = os.path.join(self.directory, "moved")
+        cluster.must("config", "set", "bucket.upload.interval.ms=600000")
+        cluster.must("bucket", "flush")
+        shutil.copytree(self.directory, moved, ignore=shutil.ignore_patterns("moved", "topics", "cuts"))
+        os.rename(f"{self.directory}/topics", f"{moved}/topics")
+        for name in glob.glob(f"{moved}/topics/*/0/records/*"):
+            with open(name, "r+b") as file:
+                file.write(b"damage")
+        self.assertIn("Keep the old copy", cluster.cli("bucket", "move", "file://" + moved).stderr)
+
     def test_an_erased_value_leaves_the_backup(self):
         def is_stored():
             return subprocess.run(["grep", "-rqs", "ERASE-ME", self.directory], check=False).returncode == 0

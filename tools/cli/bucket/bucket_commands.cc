@@ -154,6 +154,15 @@ int MoveBucket(const Globals& globals, const std::string& url) {
     result = Flush(globals, session);
     if (result.ok()) result = patient.Call(&client::AdminClient::SetBucket, request).status();
     if (!result.ok()) return Report(result);
+    // The broker has compared only the sizes, and the operator may delete the old copy next.
+    const auto verified = VerifyAll(globals, session, /*repairs=*/false);
+    if (!verified.ok()) return Report(verified.status());
+    if (!verified->problems().empty())
+      return Report(MakeError(v1::STORAGE_ERROR,
+                              "the cluster uses the new address, but cannot read ",
+                              Printable(verified->problems(0)),
+                              ". Keep the old copy. Copy the objects that 'conclave bucket verify' "
+                              "names again, and repeat this command"));
     return PrintResult(globals, {{"url", url}},
                        "The cluster uses " + url + ", which has all objects.\n");
   });
