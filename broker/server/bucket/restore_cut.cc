@@ -1,15 +1,19 @@
 #include "broker/server/bucket/restore_cut.h"
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/status/status.h"
+#include "absl/strings/str_cat.h"
 #include "broker/bucket/cut_history.h"
 #include "broker/bucket/cut_objects.h"
+#include "broker/coordinator/key_partition.h"
 #include "common/base/error/coroutine_macros.h"
 #include "common/base/error/error.h"
 #include "common/base/executor/future.h"
@@ -99,6 +103,30 @@ void FitCutToTopic(const v1::RestoredTopic& restored, bool has_later_group,
   }
 }
 
+// A cut only limits the offsets in __consumer_offsets. If a partition of that topic is lost, its
+// groups have no offsets, and their consumers may jump to the end. Returns a warning for each.
+std::vector<std::string> FindGroupsWithoutOffsets(const v1::BackupCut& cut,
+                                                  const v1::SetBucketResponse& response) {
+  constexpr size_t kMaxNamedGroups = 1000;
+  const auto offsets =
+      std::ranges::find(response.topics(), kConsumerOffsetsTopic, &v1::RestoredTopic::name);
+  if (offsets == response.topics().end() || offsets->partitions().empty()) return {};
+  std::set<std::string> groups;
+  for (const auto& topic : cut.topics()) {
+    for (const auto& group : topic.groups()) groups.insert(group.group());
+  }
+  std::vector<std::string> warnings;
+  for (const std::string& group : groups) {
+    const int32_t index = coordinator::PartitionOfKey(group, offsets->partitions_size());
+    if (offsets->partitions(index).log_end_offset() > 0 || warnings.size() >= kMaxNamedGroups)
+      continue;
+    warnings.push_back(absl::StrCat("group ", group, " has lost its offsets with ",
+                                    kConsumerOffsetsTopic, "-", index,
+                                    " (run 'conclave offsets set' before you start it)"));
+  }
+  return warnings;
+}
+
 // `later_groups` has the greatest number of groups that a later cut lists for each topic.
 void ApplyRestoreCut(v1::BackupCut cut, const std::map<std::string, int>& later_groups,
                      v1::ReportBucketRequest& request, v1::SetBucketResponse& response) {
@@ -143,6 +171,7 @@ Future<absl::Status> ChooseRestoreCut(bucket::BucketClient& client, bucket::Owne
   const bucket::UploadedTopics uploaded = RestoredTopicsOf(request.backup(), response);
   response.set_uses_newest_offsets(choice.uses_newest_offsets());
   v1::BackupCut chosen;
+  std::vector<std::string> risks;
   std::map<std::string, int> later_groups;
   bool has_choice = response.uses_newest_offsets() || choice.may_rewind_groups() ||
                     (keys.empty() && std::ranges::count(response.topics(), kConsumerOffsetsTopic,
@@ -152,6 +181,7 @@ Future<absl::Status> ChooseRestoreCut(bucket::BucketClient& client, bucket::Owne
     // A cluster that still owns the bucket deletes its obsolete cuts.
     if (bucket::FailureOf(cut.status()) == bucket::Failure::kNotFound) continue;
     CO_RETURN_IF_ERROR(cut.status());
+    if (risks.empty()) risks = FindGroupsWithoutOffsets(*cut, response);
     const std::string lagging = bucket::FindLaggingPartition(*cut, uploaded, choice);
     if (lagging.empty()) {
       chosen = *std::move(cut);
@@ -169,6 +199,7 @@ Future<absl::Status> ChooseRestoreCut(bucket::BucketClient& client, bucket::Owne
         keys.empty() ? "" : ", because it lacks records of ", response.cut().held_back_by(),
         ". Run 'conclave bucket restore' with --rewind-groups, so that groups repeat all their "
         "work; or with --exclude-from-cut or --newest-offsets, so that they may skip some");
+  for (const std::string& risk : risks) response.mutable_cut()->add_risks(risk);
   const bool has_repeated_choice = chosen.has_newest_offsets();
   chosen.set_has_newest_offsets(has_repeated_choice || response.uses_newest_offsets());
   ApplyRestoreCut(std::move(chosen), later_groups, request, response);

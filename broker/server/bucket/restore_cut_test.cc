@@ -109,5 +109,21 @@ TEST_F(RestoreCutTest, ReportsGapsAndMissingCuts) {
   EXPECT_EQ(response_.cut().gaps_size(), 1);
 }
 
+TEST_F(RestoreCutTest, NamesAGroupWhoseOffsetsAreLost) {
+  StoreOffset(30, 100);
+  for (const int64_t end : {0, 1}) {
+    Restore();
+    request_.mutable_backup()->add_topics()->mutable_topic()->set_topic_id(
+        TopicId::FromRandom(3, 4).ToBytes());
+    v1::RestoredTopic& offsets = *response_.add_topics();
+    offsets.set_name("__consumer_offsets");
+    offsets.add_partitions()->set_log_end_offset(end);
+    ASSERT_EQ(world_.Wait(ChooseRestoreCut(world_.client, bucket::OwnerNumber(2), choice_, request_,
+                                           response_)),
+              absl::OkStatus());
+    EXPECT_EQ(response_.cut().risks_size(), end == 0 ? 1 : 0);
+  }
+}
+
 }  // namespace
 }  // namespace conclave::broker
