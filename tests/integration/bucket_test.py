@@ -63,6 +63,18 @@ class BucketTest(unittest.TestCase):
     def record_objects(self):
         return glob.glob(f"{self.directory}/topics/*/0/records/*")
 
+    def test_a_time_search_finds_the_uploaded_records_of_many_partitions(self):
+        cluster = self.start()
+        cluster.must("topic", "create", "t", "--partitions", 20, "--replicas", 1,
+                     *(word for config in TIERED for word in ("--config", config)))
+        for partition in range(20):
+            cluster.must("produce", "t", "--partition", partition,
+                         stdin="\n".join(values(partition * 50, partition * 50 + 50)))
+        cluster.must("bucket", "flush")
+        self.wait_until_only_in_bucket(cluster, "t", 50)
+        found = cluster.must("consume", "t", "--since", "1h", "--exit-at-end").split()
+        self.assertEqual(sorted(found), values(0, 1000))
+
     def test_consumers_read_across_the_border(self):
         cluster = self.start()
         self.create(cluster, "t")

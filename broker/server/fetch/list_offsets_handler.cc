@@ -21,6 +21,15 @@ absl::StatusOr<std::optional<log::TimestampedOffset>> FindFirstBatch(log::LogRea
 }
 
 constexpr Duration kTimeForTierSearch = Duration::Seconds(5);
+// A request searches the bucket for this many of its next partitions at the same time.
+constexpr int kTierSearchesAhead = 16;
+
+bool NeedsTierSearch(const Replica& replica, const v1::ListOffsetsPartition& asked) {
+  const Offset local_start = replica.reader().local_start();
+  const bool is_local =
+      asked.spec() == v1::OFFSET_SPEC_BATCH && Offset(asked.offset()) >= local_start;
+  return !is_local && replica.reader().start() != local_start;
+}
 
 }  // namespace
 
@@ -47,6 +56,7 @@ void ListOffsetsHandler::Advance() {
     const absl::Status status = LookUp(asked, result);
     if (IsWaiting()) return;
     tier_search_.reset();
+    searches_ahead_.erase(response_.partitions_size());
     if (!status.ok()) *result.mutable_error() = ErrorFromStatus(status);
     *response_.add_partitions() = std::move(result);
   }
@@ -142,25 +152,51 @@ absl::Status ListOffsetsHandler::CheckDeadline(const Replica& replica) const {
                    ": the time limit has passed before the search");
 }
 
+bool ListOffsetsHandler::TierSearch::Covers(const Replica& replica) const {
+  return id == replica.id() && start == replica.metadata().tier.start() &&
+         end >= replica.reader().local_start();
+}
+
+ListOffsetsHandler::TierSearch ListOffsetsHandler::StartTierSearch(
+    const Replica& replica, const v1::ListOffsetsPartition& asked) const {
+  const PartitionTier& tier = replica.metadata().tier;
+  return {replica.id(), tier.start(), tier.end(),
+          SearchTier(*context_.bucket, context_.executor, context_.bucket_id(), replica.id(),
+                     tier.pointer, asked)};
+}
+
+void ListOffsetsHandler::SearchAhead(v1::OffsetSpec spec) {
+  const int next = response_.partitions_size() + 1;
+  const int end = std::min(next + kTierSearchesAhead, request_.partitions_size());
+  for (int i = next; i < end; ++i) {
+    const v1::ListOffsetsPartition& asked = request_.partitions(i);
+    if (asked.spec() != spec || searches_ahead_.contains(i)) continue;
+    const absl::StatusOr<const Replica*> replica = context_.LeaderFor(asked);
+    if (replica.ok() && NeedsTierSearch(**replica, asked))
+      searches_ahead_.emplace(i, StartTierSearch(**replica, asked));
+  }
+}
+
 absl::StatusOr<std::optional<log::TimestampedOffset>> ListOffsetsHandler::FindInTier(
     const Replica& replica, const v1::ListOffsetsPartition& asked) {
-  const Offset local_start = replica.reader().local_start();
-  const bool is_local =
-      asked.spec() == v1::OFFSET_SPEC_BATCH && Offset(asked.offset()) >= local_start;
-  if (is_local || replica.reader().start() == local_start) return std::nullopt;
-  const PartitionTier& tier = replica.metadata().tier;
-  // Records may have been deleted, or have left the disk, during the search.
-  if (tier_search_ && tier_search_->start == tier.start() && tier_search_->end >= local_start)
-    return *tier_search_->result;
+  if (!NeedsTierSearch(replica, asked)) return std::nullopt;
+  if (tier_search_ && tier_search_->Covers(replica)) return *tier_search_->result;
   RETURN_IF_ERROR(CheckDeadline(replica));
   if (has_given_up_bucket_)
     return MakeError(v1::STORAGE_ERROR, replica.name(),
                      ": the search needs the bucket, which does not answer in time; try again");
   const uint64_t number = ++tier_searches_;
-  tier_search_.emplace(
-      TierSearch{tier.start(), tier.end(),
-                 SearchTier(*context_.bucket, context_.executor, context_.bucket_id(), replica.id(),
-                            tier.pointer, asked)});
+  auto ahead = searches_ahead_.extract(response_.partitions_size());
+  if (!ahead.empty() && ahead.mapped().Covers(replica)) {
+    tier_search_.emplace(std::move(ahead.mapped()));
+  } else {
+    tier_search_.emplace(StartTierSearch(replica, asked));
+  }
+  SearchAhead(asked.spec());
+  if (tier_search_->running.is_ready()) {
+    tier_search_->result = tier_search_->running.Take();
+    return *tier_search_->result;
+  }
   const auto resume = [this, number] {
     if (number != tier_searches_ || !tier_search_ || tier_search_->result) return;
     has_given_up_bucket_ = !tier_search_->running.is_ready();

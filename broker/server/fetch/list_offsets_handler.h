@@ -42,6 +42,10 @@ class ListOffsetsHandler {
   using Search = FileRead<std::optional<log::TimestampedOffset>>;
 
   struct TierSearch {
+    // Returns false if records have been deleted, or have left the disk, since the search began.
+    bool Covers(const Replica& replica) const;
+
+    PartitionId id;
     // [start, end) is the range of offsets in the bucket that the search covers.
     Offset start;
     Offset end;
@@ -59,6 +63,10 @@ class ListOffsetsHandler {
   // uploaded range has not been searched.
   absl::StatusOr<std::optional<log::TimestampedOffset>> FindInTier(
       const Replica& replica, const v1::ListOffsetsPartition& asked);
+  TierSearch StartTierSearch(const Replica& replica, const v1::ListOffsetsPartition& asked) const;
+  // Starts the searches in the bucket for the next partitions that ask for `spec`. One after the
+  // other, the searches of many partitions would exceed the time limit of the request.
+  void SearchAhead(v1::OffsetSpec spec);
   absl::Status CheckDeadline(const Replica& replica) const;
   bool IsWaiting() const { return search_ != nullptr || (tier_search_ && !tier_search_->result); }
 
@@ -78,6 +86,8 @@ class ListOffsetsHandler {
   // The search in the bucket. Timestamps are not sorted, so the records in the bucket are searched
   // before those on the disk.
   std::optional<TierSearch> tier_search_;
+  // The searches that SearchAhead() has started, by the position of the partition in the request.
+  std::map<int, TierSearch> searches_ahead_;
   uint64_t tier_searches_ = 0;
   // True after a search in the bucket has timed out. The other partitions then do not wait for it.
   bool has_given_up_bucket_ = false;
