@@ -127,6 +127,8 @@ bool ConfirmRestore(const RestoreOptions& options) {
   if (options.is_rehearsal) return true;
   std::cerr << "Retention continues at once, and deletes the records that have expired since the "
                "loss, also in the bucket. To read those, use --rehearse.\n";
+  std::cerr << "Stop all consumers that can reach this cluster before the restore. One that has "
+               "survived the loss can commit its old position, and its group then skips records.\n";
   if (options.yes) return true;
   std::cerr << "A restore takes the bucket from the cluster that owns it. If that cluster still "
                "runs, it can never upload again.\n"
