@@ -108,7 +108,9 @@ absl::StatusOr<std::optional<v1::SetBucketResponse>> BeginRestore(AdminSession& 
 std::string RestoredGroupsText(const v1::SetBucketResponse& restored,
                                const RestoreOptions& options) {
   return CutConsequences(restored.cut(),
-                         CutChoiceOf(options.excluded_from_cut, restored.uses_newest_offsets()));
+                         CutChoiceOf(options.excluded_from_cut, restored.uses_newest_offsets())) +
+         "If you have set a group back after the cut, set it back again. It may otherwise continue "
+         "in the middle of a replay whose first results are lost.\n";
 }
 
 }  // namespace
