@@ -106,8 +106,10 @@ int FlushBucket(const Globals& globals) {
     if (result.ok()) result = CheckAllGroupsAreInBackup(session);
     if (!result.ok()) return Report(result);
     return PrintResult(globals, {{"flushed", true}},
-                       "The bucket has the metadata, and the committed records of all tiered and "
-                       "compacted topics.\n" +
+                       "The metadata, and the committed records of all tiered and compacted "
+                       "topics, are uploaded.\n"
+                       "Before you remove the cluster, run 'conclave bucket verify' to check that "
+                       "the bucket still has the earlier uploads.\n" +
                            AskForTopicsWithoutBackup(session));
   });
 }
