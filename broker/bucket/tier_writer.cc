@@ -70,7 +70,10 @@ Future<absl::Status> TierWriter::AdoptNewestRoot() {
         bucket::Failure::kNotFound,
         absl::StrCat("the bucket has neither the manifest ",
                      KeyOf(options_.partition, known->ToString()),
-                     " nor a newer one. Check whether somebody has deleted objects"));
+                     " nor a newer one. Put a copy of it back. Without one, only 'conclave bucket "
+                     "unset --allow-deletion' "
+                     "makes the partition available again, and that gives up the records of all "
+                     "topics that are only in the bucket"));
   }
   if (!found && pointer_.owner() == 0) co_return absl::OkStatus();
   // The broker serves the partition only after the new owner has committed a pointer. So the writer
