@@ -34,6 +34,7 @@ std::pair<int, SessionId> DoubtAbout(SessionId id, const SessionTable::Session& 
 
 void SessionTable::Add(SessionId id, Session session, MonotonicTime now) {
   session.failed_predecessors = now < restart_expected_until_ ? failed_members_ : 0;
+  session.served_at = now;
   sessions_.emplace(id, session);
   ranked_at_.reset();
 }

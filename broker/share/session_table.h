@@ -37,6 +37,8 @@ class SessionTable {
     MonotonicTime active_until = MonotonicTime::Never();
     MonotonicTime paused_until = {};
     MonotonicTime no_suspects_until = {};
+    // When the member last got records, or joined.
+    MonotonicTime served_at = {};
   };
 
   // Later sessions must have greater ids.
@@ -51,6 +53,7 @@ class SessionTable {
 
   // In the following methods, the session must be open.
   void SetSuspect(SessionId id, OffsetRange suspect) { sessions_.at(id).suspect = suspect; }
+  void SetServed(SessionId id, MonotonicTime now) { sessions_.at(id).served_at = now; }
   void SetActiveUntil(SessionId id, MonotonicTime until) {
     sessions_.at(id).active_until = until;
     ranked_at_.reset();

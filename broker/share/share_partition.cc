@@ -33,6 +33,8 @@ int64_t CountUndeliverable(std::span<const LogBatch> read, OffsetRange offsets) 
 
 // A short job ends before its lock is stored, and so needs no additional update.
 constexpr Duration kLockStoreDelay = Duration::Milliseconds(100);
+// A last attempt waits at most this long for a worker that is busy with other jobs.
+constexpr Duration kLongestWaitForWorker = Duration::Seconds(120);
 
 // Divides and rounds up. The result is at least 1.
 int64_t EqualPart(int64_t total, size_t parts) {
@@ -61,9 +63,12 @@ void SharePartition::SetConfig(const ShareConfig& config, Now now) {
   if (is_sooner) updates_.RequestUpdate();
   if (is_sooner || old.delivery_limit != config.delivery_limit) {
     for (auto [offsets, state] : records_.Within({Offset(), end_.offset})) {
+      // A member may have chosen the delay. A lower maximum shortens it only to that maximum.
+      const Duration longest = config.retry_delay < old.retry_delay
+                                   ? RetryDelay(config, state.delivery_count)
+                                   : config.max_retry_delay;
       if (state.stage == Stage::kDelayed && is_sooner)
-        state.deadline =
-            std::min(state.deadline, now.mono + RetryDelay(config, state.delivery_count));
+        state.deadline = std::min(state.deadline, now.mono + longest);
       if (state.stage == Stage::kAvailable || state.stage == Stage::kDelayed)
         SetUnlocked(offsets, state);
     }
@@ -96,11 +101,15 @@ void SharePartition::OpenSession(SessionId session, MemberInfo member, Now now) 
   NoteRequest(session, now);
 }
 
-// An idle worker sends nothing, so only a lost lock shows that it may be frozen.
+// An idle worker sends nothing, so only a lost lock shows that it may be frozen. A worker that only
+// renews the locks of old jobs may hang in one of them.
 void SharePartition::NoteRequest(SessionId session, Now now) {
-  const bool is_worker = sessions_.Find(session)->member.is_worker;
-  sessions_.SetActiveUntil(session,
-                           is_worker ? MonotonicTime::Never() : now.mono + config_.lock_duration);
+  const SessionTable::Session& noted = *sessions_.Find(session);
+  if (!noted.member.is_worker)
+    return sessions_.SetActiveUntil(session, now.mono + config_.lock_duration);
+  const bool may_hang =
+      HoldsRecords(session) && now.mono >= noted.served_at + kLongestWaitForWorker;
+  sessions_.SetActiveUntil(session, may_hang ? now.mono : MonotonicTime::Never());
 }
 
 void SharePartition::CloseSession(SessionId session, Now now) {
@@ -172,6 +181,7 @@ std::vector<Delivery> SharePartition::Acquire(const Fetch& fetch, std::span<cons
   if (fetch.allows_suspect)
     deliveries = acquisition.LockOne(RetriesFor(fetch.session, /*suspects=*/true, now));
   if (!deliveries.empty()) {
+    sessions_.SetServed(fetch.session, now.mono);
     sessions_.SetSuspect(fetch.session, deliveries.front().offsets);
     return deliveries;
   }
@@ -183,6 +193,7 @@ std::vector<Delivery> SharePartition::Acquire(const Fetch& fetch, std::span<cons
                                .max_unfinished = config_.max_unfinished,
                                .retries = RetriesFor(fetch.session, /*suspects=*/false, now)});
   totals_.deleted += CountUndeliverable(read, compacted_.Intersect({old_end.offset, end_.offset}));
+  if (!deliveries.empty()) sessions_.SetServed(fetch.session, now.mono);
   // No acknowledgement will store the new end if the read had only markers.
   if (deliveries.empty() && end_ != old_end) updates_.RequestUpdate();
   return deliveries;

@@ -114,6 +114,44 @@ TEST_F(SharePartitionTest, TheRetryDelayDoublesUpToItsLimitAndSurvivesANewLeader
   EXPECT_EQ(progress_.totals.discarded, 1);
 }
 
+TEST_F(SharePartitionTest, ALastAttemptDoesNotWaitForEverForAWorkerThatHangs) {
+  has_workers_ = true;
+  Lead({.delivery_limit = 2}, 2);
+  EXPECT_EQ(Get(1, 1), "0-0x1");
+  EXPECT_EQ(Get(2, 1), "1-1x1");
+  Confirm(2, 1, 2, kRelease);
+  for (int64_t ms = 20'000; ms <= 120'000; ms += 20'000) {
+    EXPECT_EQ(Get(2, 1), "waits");
+    now_ = AtMs(ms);
+    Confirm(1, 0, 1, kRenew);
+  }
+  EXPECT_EQ(Get(2, 1), "1-1x2");
+}
+
+TEST_F(SharePartitionTest, ANewLeaderKeepsALockUntilTheWorkerHasRefreshedItsMetadata) {
+  has_workers_ = true;
+  Lead({.stores_locks = true}, 1);
+  Get(1, 1);
+  now_ = AtMs(100);
+  partition_->Tick(now_);
+  Store();
+  Lead({.stores_locks = true}, 1);
+  now_ = AtMs(9000);
+  EXPECT_EQ(Get(2, 1), "waits");
+  now_ = AtMs(10'100);
+  EXPECT_EQ(Get(2, 1), "0-0x1");
+}
+
+TEST_F(SharePartitionTest, ALowerMaximumShortensAChosenDelayOnlyToThatMaximum) {
+  Lead({}, 1);
+  Get(1, 1);
+  Send(1, {{Offsets(0, 1), kRelease, 1, Duration::Seconds(600)}});
+  partition_->SetConfig({.max_retry_delay = Duration::Seconds(1800)}, now_);
+  EXPECT_EQ(partition_->NextDeadline(), AtMs(600'000).mono);
+  partition_->SetConfig({.max_retry_delay = Duration::Seconds(60)}, now_);
+  EXPECT_EQ(partition_->NextDeadline(), AtMs(60'000).mono);
+}
+
 TEST_F(SharePartitionTest, AMemberChoosesADelayButAClosedSessionCausesNone) {
   Lead({.retry_delay = Duration::Seconds(1)}, 2);
   Get(1, 2);

@@ -15,8 +15,9 @@
 namespace conclave::share {
 namespace {
 
-// A new leader keeps a locked record for its worker for this time.
-constexpr Duration kReclaimTime = Duration::Seconds(3);
+// A new leader keeps a locked record for its worker for this time. If the old leader goes silent, a
+// worker notices the change only with its next metadata, after up to five seconds.
+constexpr Duration kReclaimTime = Duration::Seconds(10);
 // Further errors stay only in memory, because each change stores the whole page again.
 constexpr size_t kErrorBytesPerPage = 2048;
 

@@ -372,6 +372,17 @@ class QueuesTest(unittest.TestCase):
         self.assertIn("there is no queue", self.cluster.cli("queue", "work", "psot", "--exec", "cat").stderr)
         self.assertEqual(self.cluster.must("queue", "work", "post", "--exec", "cat", "--count", 1), "hello")
 
+    def test_a_worker_does_not_run_a_topic_that_another_member_has_added(self):
+        self.cluster.must("queue", "create", "parcels")
+        self.cluster.must("topic", "create", "foreign")
+        self.cluster.must("produce", "foreign", stdin="first\n")
+        self.cluster.must("consume", "foreign", "--share-group", "parcels", "--count", 1)
+        self.cluster.must("produce", "foreign", stdin="injected\n")
+        self.cluster.must("produce", "parcels", stdin="a\nb\n")
+        work = ("queue", "work", "parcels", "--exec", "cat")
+        self.assertEqual(self.cluster.must(*work, "--count", 2), "ab")
+        self.assertEqual(self.cluster.must(*work, "--topic", "foreign", "--count", 1), "injected")
+
     # --- Python
 
     def test_the_example_of_the_documentation(self):

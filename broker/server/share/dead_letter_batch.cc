@@ -100,7 +100,7 @@ absl::StatusOr<bool> DeadLetterBatch::Add(const share::SharePartition::DeadLette
 absl::Status DeadLetterBatch::Compress(v1::Record letter) {
   google::protobuf::RepeatedPtrField<v1::Record> records;
   records.Add(std::move(letter));
-  ASSIGN_OR_RETURN(const Buffer batch, BatchFromRecords(records, now_, Compression::kZstd));
+  ASSIGN_OR_RETURN(const Buffer batch, BatchFromRecords(records, now_, codec_));
   if (std::ssize(batch) > max_bytes_) {
     return MakeError(v1::MESSAGE_TOO_LARGE, "its dead letter has ", batch.size(),
                      " bytes. Raise max.message.bytes of topic ", target_);

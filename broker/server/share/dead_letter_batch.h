@@ -31,9 +31,15 @@ class DeadLetterBatch {
     bool has_dead_letters = false;
   };
 
-  // `target` is the topic for dead letters, and `max_bytes` is its setting max.message.bytes.
-  DeadLetterBatch(Origin origin, std::string target, int64_t max_bytes, WallTime now)
-      : origin_(std::move(origin)), target_(std::move(target)), max_bytes_(max_bytes), now_(now) {}
+  // `target` is the topic for dead letters, and `max_bytes` is its setting max.message.bytes. A
+  // larger letter is compressed with `codec`, which must be the topic's codec if it has one.
+  DeadLetterBatch(Origin origin, std::string target, int64_t max_bytes, WallTime now,
+                  Compression codec = Compression::kZstd)
+      : origin_(std::move(origin)),
+        target_(std::move(target)),
+        max_bytes_(max_bytes),
+        now_(now),
+        codec_(codec) {}
 
   // Adds the dead letter for one offset of `letters`. If `original` is an error, the dead letter
   // contains the error message instead of the record's contents. Returns false if the batch is
@@ -52,6 +58,7 @@ class DeadLetterBatch {
   const std::string target_;
   const int64_t max_bytes_;
   const WallTime now_;
+  const Compression codec_;
   int64_t bytes_ = kBatchHeaderBytes;
   std::vector<Offset> offsets_;
   v1::ProducePartition batch_;

@@ -27,6 +27,14 @@ TEST(DeadLetterBatchTest, CompressesOrRefusesALargeRecordButNeverDropsItsContent
   EXPECT_FALSE(batch.TakeRequest({}).partitions(0).batch().empty());
 }
 
+TEST(DeadLetterBatchTest, RefusesARecordThatIsTooLargeWithTheCodecOfTheTopic) {
+  v1::Record text;
+  text.set_value(std::string(5000, 'v'));
+  DeadLetterBatch batch({"g", "t", PartitionIndex(2)}, "dead", 1100, {}, Compression::kNone);
+  EXPECT_EQ(ErrorCodeOf(batch.Add({}, Offset(8), &text).status()), v1::MESSAGE_TOO_LARGE);
+  EXPECT_TRUE(batch.offsets().empty());
+}
+
 TEST(DeadLetterBatchTest, KeepsTheFirstOriginAndEndsACircle) {
   v1::Record record;
   record.add_headers()->set_key("own");

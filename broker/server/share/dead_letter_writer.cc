@@ -49,8 +49,12 @@ absl::StatusOr<const Topic*> DeadLetterWriter::FindTarget(const Replica& source)
 absl::Status DeadLetterWriter::WriteNext(const Replica& source) {
   constexpr size_t kReadBytes = 256 << 10;
   ASSIGN_OR_RETURN(const Topic* const target, FindTarget(source));
-  const int64_t max_bytes = ResolveTopicConfig(target->configs, /*replicas=*/1).max_message_bytes;
-  const std::tuple limits(target->id, max_bytes, config_.copies_dead_records);
+  const TopicConfig settings = ResolveTopicConfig(target->configs, /*replicas=*/1);
+  const int64_t max_bytes = settings.max_message_bytes;
+  const Compression codec = settings.compression
+                                ? static_cast<Compression>(settings.compression->codec)
+                                : Compression::kZstd;
+  const std::tuple limits(target->id, max_bytes, codec, config_.copies_dead_records);
   if (std::exchange(refused_by_, limits) != limits) refused_.clear();
   // A deleted record gets a dead letter without contents.
   if (const Offset start = source.reader().start(); std::exchange(log_start_, start) != start)
@@ -74,7 +78,7 @@ absl::Status DeadLetterWriter::WriteNext(const Replica& source) {
   const Topic* origin = context_.image.FindTopicById(source.id().topic);
   DeadLetterBatch batch({group_, source.topic(), source.id().index,
                          origin != nullptr && AcceptsDeadLetters(origin->configs)},
-                        target->name, max_bytes, context_.Now().wall);
+                        target->name, max_bytes, context_.Now().wall, codec);
   Fill(batch, source, run ? &**run : nullptr);
   // The topic has refused the records, or many earlier ones have failed during the read.
   if (batch.offsets().empty()) {

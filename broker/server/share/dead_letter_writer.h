@@ -87,7 +87,7 @@ class DeadLetterWriter {
   // The dead letters that the topic cannot take, with the reasons. The others do not wait for them.
   // The writer tries them again after a change of the topic or of its size limit.
   std::map<Offset, std::string> refused_;
-  std::tuple<TopicId, int64_t, bool> refused_by_;
+  std::tuple<TopicId, int64_t, Compression, bool> refused_by_;
   Offset log_start_;
   Lifetime lifetime_;
 };

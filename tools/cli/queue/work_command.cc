@@ -2,6 +2,7 @@
 #include <set>
 #include <string>
 
+#include "absl/strings/str_join.h"
 #include "common/base/error/error.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/base/option_checks.h"
@@ -23,6 +24,14 @@ absl::Status FindTopicsOfQueue(AdminSession& session, JobArguments& jobs) {
                      "'conclave queue create'");
   std::set<std::string> topics;
   for (const auto& partition : progress->partitions()) topics.insert(partition.topic());
+  if (jobs.topics.empty() && topics.contains(jobs.group)) jobs.topics = {jobs.group};
+  if (!jobs.topics.empty()) return absl::OkStatus();
+  // Every member can add a topic to the group, also one to which only that member may write.
+  if (topics.size() > 1) {
+    return MakeError(v1::INVALID_REQUEST, "the group of queue \"", jobs.group,
+                     "\" has read several topics: ", absl::StrJoin(topics, ", "),
+                     ". Name those that have its jobs with --topic");
+  }
   jobs.topics.assign(topics.begin(), topics.end());
   return absl::OkStatus();
 }
@@ -43,6 +52,12 @@ void AddQueueWorkCommand(Command& queue, const Globals& globals, Run& run) {
       ->Required()
       ->Check(GroupName())
       ->Suggest(Suggestion::kGroups);
+  work->AddOption("--topic", jobs->topics,
+                  "Take the jobs from this topic; may be repeated. The default is the topic NAME, "
+                  "or else the only topic of the queue")
+      ->ValueName("TOPIC")
+      ->Check(Utf8Text())
+      ->Suggest(Suggestion::kTopics);
   AddWorkerOptions(*work, *jobs);
   work->OptionNamed("--exec")->Required();
   work->AddOption("--count", jobs->count, "Exit after this number of attempts")
