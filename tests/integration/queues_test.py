@@ -372,6 +372,14 @@ class QueuesTest(unittest.TestCase):
         self.assertIn("there is no queue", self.cluster.cli("queue", "work", "psot", "--exec", "cat").stderr)
         self.assertEqual(self.cluster.must("queue", "work", "post", "--exec", "cat", "--count", 1), "hello")
 
+    def test_waiting_dead_letters_prevent_the_deletion_of_the_progress(self):
+        self.cluster.must("queue", "create", "bills")
+        self.cluster.must("topic", "delete", "bills-dead")
+        self.cluster.must("produce", "bills", stdin="job\n")
+        self.cluster.must("queue", "work", "bills", "--exec", "exit 65", "--count", 1)
+        for command in ("group", "delete", "bills"), ("offsets", "delete", "bills", "bills"):
+            self.assert_fails(self.cluster.cli(*command), "wait for their dead letters")
+
     def test_a_worker_does_not_run_a_topic_that_another_member_has_added(self):
         self.cluster.must("queue", "create", "parcels")
         self.cluster.must("topic", "create", "foreign")

@@ -107,6 +107,13 @@ absl::Status ShareMembership::Check(const v1::ShareHeartbeatRequest& heartbeat) 
   RETURN_IF_ERROR(CheckShareHeartbeatFields(heartbeat, runtime_.config().max_items_per_request));
   if (heartbeat.member_epoch() == kJoinEpoch) return CheckJoin(heartbeat);
   const ShareMember* member = Find({heartbeat.group(), heartbeat.member_id()});
+  // Conclave's workers start a new group at the earliest record, so a rejoin would repeat all jobs.
+  if (heartbeat.reads_all_partitions() && heartbeat.member_epoch() > 0 &&
+      runtime_.speculative().FindShareGroup(heartbeat.group()) == nullptr) {
+    return MakeError(v1::POLICY_VIOLATION, "share group ", heartbeat.group(),
+                     " was deleted while this worker was away. If you restart the worker, it "
+                     "creates the group again and repeats all jobs");
+  }
   if (member == nullptr) {
     return MakeError(v1::UNKNOWN_MEMBER_ID, "share group ", heartbeat.group(), " has no member ",
                      heartbeat.member_id(), "; its session may have expired. Rejoin with epoch 0");

@@ -49,6 +49,15 @@ TEST_F(ShareMembershipTest, MembersSurviveAFailoverUntilTheirSessionsExpire) {
   EXPECT_EQ(Reset(0), v1::NONE);
 }
 
+TEST_F(ShareMembershipTest, AWorkerOfADeletedGroupIsNotAskedToRejoin) {
+  Heartbeat("kafka", 1);
+  EXPECT_EQ(code(), v1::UNKNOWN_MEMBER_ID);
+  Heartbeat("worker", 1, /*reads_all=*/true);
+  EXPECT_EQ(code(), v1::POLICY_VIOLATION);
+  Heartbeat("worker", -1, /*reads_all=*/true);
+  EXPECT_EQ(code(), v1::UNKNOWN_MEMBER_ID);
+}
+
 TEST_F(ShareMembershipTest, SessionsFollowFailedAppends) {
   Heartbeat("a", 0);
   fail_appends = MakeError(v1::NOT_ENOUGH_REPLICAS, "test");

@@ -16,6 +16,7 @@
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/base/json.h"
 #include "tools/cli/base/option_checks.h"
+#include "tools/cli/group/waiting_letters.h"
 #include "tools/cli/session/admin_session.h"
 #include "tools/inspect/share_progress.h"
 
@@ -82,6 +83,7 @@ absl::StatusOr<Offsets> DeleteShareProgress(AdminSession& session,
         v1::INVALID_REQUEST,
         "a share group can delete its progress only in whole topics; leave out --partition");
   ASSIGN_OR_RETURN(const auto progress, session.DescribeShareOffsets(arguments.group));
+  RETURN_IF_ERROR(CheckNoLettersWait(arguments.group, progress, arguments.topics));
   v1::GroupDescription group;
   for (const v1::SharePartitionDescription& each : progress.partitions()) {
     if (!each.has_start_offset()) continue;

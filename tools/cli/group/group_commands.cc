@@ -20,6 +20,7 @@
 #include "tools/cli/group/delete_offsets_command.h"
 #include "tools/cli/group/set_offsets_command.h"
 #include "tools/cli/group/share_report.h"
+#include "tools/cli/group/waiting_letters.h"
 #include "tools/cli/session/admin_session.h"
 #include "tools/cli/share/redrive_command.h"
 #include "tools/inspect/group_progress.h"
@@ -356,12 +357,23 @@ int ListGroups(const Globals& globals) {
   });
 }
 
+absl::StatusOr<v1::DeleteGroupResponse> DeleteOneGroup(AdminSession& session,
+                                                       const std::string& name) {
+  // The deletion itself reports a missing group or permission.
+  if (const auto group = session.DescribeGroup(name);
+      group.ok() && group->type() == kShareGroupType) {
+    ASSIGN_OR_RETURN(const auto progress, session.DescribeShareOffsets(name));
+    RETURN_IF_ERROR(CheckNoLettersWait(name, progress));
+  }
+  return session.DeleteGroup(name);
+}
+
 int DeleteGroups(const Globals& globals, const std::vector<std::string>& names) {
   return WithSession(globals, [&](AdminSession& session) -> int {
     int exit_code = kDone;
     Json groups = Json::Array();
     for (const std::string& name : names) {
-      const auto deleted = session.DeleteGroup(name);
+      const auto deleted = DeleteOneGroup(session, name);
       if (!deleted.ok()) {
         exit_code = Report(deleted.status());
         continue;

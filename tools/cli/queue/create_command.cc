@@ -72,7 +72,10 @@ class QueueCreation {
       if (group->type() != kShareGroupType)
         return MakeError(v1::INCONSISTENT_GROUP_PROTOCOL, "a consumer group has the name \"",
                          arguments_.name, "\"; choose another name, or delete that group");
-      if (arguments_.topic.empty() && !group->offsets().empty()) topic_ = group->offsets(0).topic();
+      // Every member can add a topic to the group, so the topic with the queue's name comes first.
+      if (arguments_.topic.empty() && !group->offsets().empty() &&
+          std::ranges::count(group->offsets(), topic_, &v1::CommittedOffset::topic) == 0)
+        topic_ = group->offsets(0).topic();
       const auto reads = [this](const auto& member) {
         return std::ranges::count(member.topics(), topic_) > 0;
       };
