@@ -124,18 +124,20 @@ TEST_F(LinkChangesTest, ATieredCopyOfACompactedTopicKeepsAllRecords) {
   EXPECT_EQ(image_.FindTopic("t")->configs.at("retention.ms"), "60000");
 }
 
-TEST_F(LinkChangesTest, ATopicThatIsCopiedAgainKeepsItsOwnSettings) {
+TEST_F(LinkChangesTest, ATopicThatIsCopiedAgainStaysInTheBucket) {
+  Apply({metadata_testing::BatchOf().Tiered(id_.topic, 100).batch()});
   v1::AlterConfigsRequest alter;
   alter.set_resource(v1::CONFIG_RESOURCE_TOPIC);
   alter.set_name("t");
-  (*alter.mutable_set())["unclean.leader.election.enable"] = "true";
+  alter.set_allow_deletion(true);
+  (*alter.mutable_set())["remote.storage.enable"] = "true";
   const auto altered = AlterConfigs(image_, {}, alter, {});
   ASSERT_EQ(altered.status(), absl::OkStatus());
   Apply(altered->batches);
   Apply({metadata_testing::BatchOf().DeleteTopic(id_.topic, "t").batch()});
   ASSERT_EQ(Follow("t"), v1::NONE);
   EXPECT_NE(image_.FindTopic("t")->id, id_.topic);
-  EXPECT_TRUE(image_.FindTopic("t")->own_configs.contains("unclean.leader.election.enable"));
+  EXPECT_TRUE(image_.FindTopic("t")->own_configs.contains("remote.storage.enable"));
 }
 
 TEST_F(LinkChangesTest, TakesNoTopicOverUnasked) {

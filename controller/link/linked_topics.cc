@@ -10,7 +10,6 @@
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/random/random.h"
-#include "common/base/types/ids.h"
 #include "common/base/types/strong_int.h"
 #include "common/data/config/topic_config.h"
 #include "common/data/link/followed_settings.h"
@@ -43,17 +42,19 @@ std::multimap<std::string, v1::Acl> AclsToTakeOver(const MetadataImage& image,
   return acls;
 }
 
-// Returns the copies that an operator has deleted, by their former names. Of several copies with
-// one name, it returns the last one.
-std::map<std::string, TopicId> DeletedCopiesOf(const MetadataImage& image, uint64_t link) {
-  std::map<std::string, TopicId> copies;
-  for (const TopicId id : image.links().TopicsOf(link)) {
-    const auto& deletion = image.FindTopicIncludingDeleted(id)->deletion;
-    if (!deletion) continue;
-    TopicId& last = copies.try_emplace(deletion->name, id).first->second;
-    if (image.FindTopicIncludingDeleted(last)->deletion->unix_ms < deletion->unix_ms) last = id;
+// Returns the own settings for tiered storage of the last deleted topic with this name, if they
+// have switched it on.
+ConfigMap TieringOfDeletedTopic(const MetadataImage& image, const std::string& name) {
+  ConfigMap own;
+  for (const auto& [unix_ms, id] : image.deleted_topics()) {
+    const Topic& topic = *image.FindTopicIncludingDeleted(id);
+    if (topic.deletion->name == name) own = topic.own_configs;
   }
-  return copies;
+  if (!own.contains(kRemoteStorageEnable) || own.at(kRemoteStorageEnable) != "true") return {};
+  std::erase_if(own, [](const auto& entry) {
+    return entry.first != kRemoteStorageEnable && !entry.first.starts_with("local.retention.");
+  });
+  return own;
 }
 
 // Plans the changes of one request on a copy of the metadata, so that each sees the earlier ones.
@@ -105,13 +106,10 @@ class TopicFollower {
     return record;
   }
 
-  // Operators delete a copy so that the link copies it again. It must not lose settings such as
-  // remote.storage.enable then, unless the controller refuses them now.
+  // Operators delete a copy so that the link copies it again. It must not lose its backup then,
+  // unless the controller refuses those settings now.
   absl::Status Create(const Wanted& wanted) {
-    ConfigMap kept;
-    if (const auto deleted = deleted_.find(wanted.name()); deleted != deleted_.end())
-      kept = image_.FindTopicIncludingDeleted(deleted->second)->own_configs;
-    std::erase_if(kept, [](const auto& entry) { return IsFollowedSetting(entry.first); });
+    const ConfigMap kept = TieringOfDeletedTopic(image_, wanted.name());
     if (!kept.empty() && CreateWith(wanted, kept).ok()) return absl::OkStatus();
     return CreateWith(wanted, {});
   }
@@ -195,7 +193,6 @@ class TopicFollower {
   const v1::LinkRecord& link_;
   const NameFilter filter_{link_.settings()};
   const std::multimap<std::string, v1::Acl> acls_ = AclsToTakeOver(image_, link_);
-  const std::map<std::string, TopicId> deleted_ = DeletedCopiesOf(image_, link_.id());
   const Now now_;
   Random random_;
   Batches batches_;

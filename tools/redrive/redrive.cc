@@ -33,8 +33,10 @@ HandledOffsets WithRange(HandledOffsets handled, RangeReader::Bounds range,
 absl::Status CheckIsNoCopy(AdminSession& admin, const std::string& topic) {
   v1::DescribeTopicsRequest request;
   request.add_names(topic);
-  ASSIGN_OR_RETURN(const auto described, admin.Call(&client::AdminClient::DescribeTopics, request));
-  if (described.topics().empty() || !described.topics(0).has_source_cluster_id())
+  const auto described = admin.Call(&client::AdminClient::DescribeTopics, request);
+  // A redrive must also work while the controllers are unavailable.
+  if (!described.ok() || described->topics().empty() ||
+      !described->topics(0).has_source_cluster_id())
     return absl::OkStatus();
   return MakeError(v1::POLICY_VIOLATION, "topic ", Printable(topic),
                    " is a read-only copy that a link fills. Run the redrive at the source, or "
