@@ -128,20 +128,6 @@ TEST_F(SharePartitionTest, ALastAttemptDoesNotWaitForEverForAWorkerThatHangs) {
   EXPECT_EQ(Get(2, 1), "1-1x2");
 }
 
-TEST_F(SharePartitionTest, ANewLeaderKeepsALockUntilTheWorkerHasRefreshedItsMetadata) {
-  has_workers_ = true;
-  Lead({.stores_locks = true}, 1);
-  Get(1, 1);
-  now_ = AtMs(100);
-  partition_->Tick(now_);
-  Store();
-  Lead({.stores_locks = true}, 1);
-  now_ = AtMs(9000);
-  EXPECT_EQ(Get(2, 1), "waits");
-  now_ = AtMs(10'100);
-  EXPECT_EQ(Get(2, 1), "0-0x1");
-}
-
 TEST_F(SharePartitionTest, ALowerMaximumShortensAChosenDelayOnlyToThatMaximum) {
   Lead({}, 1);
   Get(1, 1);
@@ -224,7 +210,10 @@ TEST_F(SharePartitionTest, OnlyItsWorkerGetsALockBackFromANewLeader) {
   EXPECT_EQ(Get(2, 2), "waits");
   EXPECT_EQ(Send(2, {{Offsets(0, 1), kAccept, 1}}), kNotHeld);
   EXPECT_EQ(Send(1, {{Offsets(0, 1), kRenew, 1}}), kConfirmed);
-  now_ = AtMs(3100);
+  // Workers refresh their metadata every five seconds.
+  now_ = AtMs(10'099);
+  EXPECT_EQ(Get(2, 2), "waits");
+  now_ = AtMs(10'100);
   EXPECT_EQ(Get(2, 2), "1-1x1");
   EXPECT_EQ(Send(1, {{Offsets(1, 2), kAccept, 1}}), kNotHeld);
   now_ = AtMs(100'000);

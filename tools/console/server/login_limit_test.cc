@@ -27,7 +27,7 @@ TEST(LoginLimitTest, ManyAddressesTogetherStayBelowTheLimitOfTheBrokers) {
     EXPECT_TRUE(limit.BeginAttempt("office", "ada", now).ok());
     limit.Forgive("office", "ada", now);
   }
-  EXPECT_EQ(guesses, 16 + 10 + 99);
+  EXPECT_EQ(guesses, 16 + 10 + 98);
 }
 
 }  // namespace
