@@ -265,7 +265,7 @@ class GroupTest(unittest.TestCase):
                           for o in self.describe()["offsets"]], [(10, 50, 50)])
         # The reset policy (latest, without --from-beginning) must not apply here.
         reading = self.start_consumer("--group", self.group, "--exit-at-end")
-        self.assertEqual(reading.wait(), 0)
+        self.assertEqual(reading.wait(), 1, "the output lacks the deleted records")
         self.assertEqual(reading.lines, [b"%d" % i for i in range(50, 100)])
         self.assertIn(f"40 offsets of {self.topic}-0, starting at offset 10, were deleted", reading.error_text())
         self.assertEqual(self.committed(), {0: 100})
