@@ -54,6 +54,9 @@ void QueueHistory::Restored(ClaimId claim, SessionId session, const Delivery& de
     Require(members_.at(old->second.holder).key == members_.at(session).key,
             "a former holder acknowledges", offset);
   }
+  // A worker may repeat the release of its last delivery at a new leader. It then counts only once.
+  if (record.confirmed_releases - record.excused_releases == delivery.delivery_count)
+    --record.confirmed_releases;
   Lock& lock =
       locks_[claim][offset] = {session, now + config_.lock_duration, delivery.delivery_count};
   if (++record.deliveries > 20 || record.has_run_alone) RunsAlone(offset, lock);
