@@ -54,9 +54,8 @@ void QueueHistory::Restored(ClaimId claim, SessionId session, const Delivery& de
     Require(members_.at(old->second.holder).key == members_.at(session).key,
             "a former holder acknowledges", offset);
   }
-  // A worker may repeat the release of its last delivery at a new leader. It then counts only once.
-  if (record.confirmed_releases - record.excused_releases == delivery.delivery_count)
-    --record.confirmed_releases;
+  // A worker may repeat the release of a delivery in a new session. It then counts only once.
+  if (record.released_counts.erase(delivery.delivery_count) > 0) ++record.excused_releases;
   Lock& lock =
       locks_[claim][offset] = {session, now + config_.lock_duration, delivery.delivery_count};
   if (++record.deliveries > 20 || record.has_run_alone) RunsAlone(offset, lock);
@@ -85,6 +84,7 @@ void QueueHistory::Sent(ClaimId claim, SessionId session, RequestId request,
       const int32_t attempts = lock.delivery_count - excused;
       lock.next_count = {1 - excused, 1 - excused};
       records_[offset].excused_releases += excused;
+      records_[offset].released_counts.insert(lock.delivery_count);
       records_[offset].may_be_archived |= attempts == config_.delivery_limit;
       lock.retry_time =
           now + std::min(config_.max_retry_delay, config_.retry_delay * (1 << (attempts - 1)));

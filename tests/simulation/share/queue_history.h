@@ -61,6 +61,8 @@ class QueueHistory {
     int32_t highest_count = 0;
     int32_t confirmed_releases = 0;
     int32_t excused_releases = 0;
+    // The delivery counts with which members have released the record.
+    std::set<int32_t> released_counts;
     int32_t deliveries = 0;
     bool has_run_alone = false;
     bool was_accepted = false;
