@@ -493,7 +493,7 @@ void ReplicaManager::CheckRoomForOldLogs() {
   const uint64_t wanted = DeletedTopicPolicy::Of(image_.ClusterConfigs()).free_bytes_min;
   const bool is_short = space.free_bytes() < std::max(wanted, space.reserved_bytes());
   remover_.SetNeedsRoom(is_short);
-  // The report makes the controller purge topics, so it must not rest on outdated settings.
+  // The report makes the controller purge topics, so it needs the current settings.
   reporter_.SetShortOfSpace(is_short && lease_.IsMetadataCurrent());
   if (is_short && is_serving()) repair_.DeleteReplacedLogs(/*needs_room=*/true);
 }

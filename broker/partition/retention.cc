@@ -23,7 +23,7 @@ bool ApplyRetention(Replica& replica, const MetadataImage& image, const Leadersh
   }
   if (replica.leader() == nullptr || !lease.Holds(replica) || !IsSubjectToRetention(replica, image))
     return false;
-  // An operator may have raised the retention.
+  // An operator may have raised the retention while this broker was cut off.
   if (!lease.IsMetadataCurrent()) return false;
   // An open transaction may have filled the disks, so that its marker cannot be replicated.
   // Retention must not wait for it then.

@@ -52,7 +52,8 @@ void FillRecord(const RecordView& view, v1::Record& out) {
   if (view.value) out.set_value(std::string(*view.value));
   for (const HeaderView& header : view.headers) {
     v1::RecordHeader* added = out.add_headers();
-    // U+FFFD has three bytes. With it, a response could exceed the size that clients accept.
+    // The usual replacement, U+FFFD, has three bytes. It could make a response too large for
+    // clients.
     added->set_key(ToValidUtf8(header.key, "?"));
     if (header.value) added->set_value(std::string(*header.value));
   }
