@@ -52,8 +52,10 @@ constexpr Duration kWholeWithin = Duration::Seconds(60);
 constexpr Duration kQuietWithin = Duration::Seconds(90);
 // Enough for the members of a group to take over partitions, and for a session timeout.
 constexpr Duration kReadWithin = Duration::Seconds(60);
-// Enough for the session timeout of a Kafka member, and for a rebalance after it.
-constexpr Duration kKafkaWithin = Duration::Seconds(90);
+// Enough for the session timeout of a Kafka member, and for a rebalance after it. That timeout
+// starts again when a coordinator moves back to its broker, a minute after the broker's disk has
+// hung.
+constexpr Duration kKafkaWithin = Duration::Seconds(130);
 
 std::string SecondsText(Duration duration) {
   return std::to_string(duration.milliseconds() / 1000) + " s";
