@@ -147,7 +147,8 @@ void ControllerSession::OnClosed(absl::Status status) {
 
 bool ControllerSession::IsFinal(const absl::Status& status) {
   if (IsVerdict(status)) return true;
-  // Another process has replaced this one. Both would lead the partitions with only one replica.
+  // Another process has registered with this broker id. This one must exit, or both would lead the
+  // partitions that have only one replica.
   if (was_registered_ && ErrorCodeOf(status) == v1::BROKER_SESSION_ALIVE) return true;
   // A secured node of another cluster refuses the certificate before it reads the request.
   const v1::ErrorCode code = ErrorCodeOf(status);

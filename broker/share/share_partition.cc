@@ -63,7 +63,8 @@ void SharePartition::SetConfig(const ShareConfig& config, Now now) {
   if (is_sooner) updates_.RequestUpdate();
   if (is_sooner || old.delivery_limit != config.delivery_limit) {
     for (auto [offsets, state] : records_.Within({Offset(), end_.offset})) {
-      // A member may have chosen the delay. A lower maximum shortens it only to that maximum.
+      // A member may have chosen its own retry delay. If only the group's maximum delay was
+      // lowered, the record still waits for up to the new maximum.
       const Duration longest = config.retry_delay < old.retry_delay
                                    ? RetryDelay(config, state.delivery_count)
                                    : config.max_retry_delay;

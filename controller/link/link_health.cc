@@ -80,7 +80,8 @@ void AddLateWriteFindings(v1::LinkStatus& status) {
   }
 }
 
-// A finished link lists only the groups that have read further at the source than here.
+// After a link has promoted all its topics, its report lists only the groups whose offsets are
+// higher at the source than in this cluster.
 void AddLateReaderFinding(v1::LinkStatus& status) {
   if (status.sync().groups().empty()) return;
   AddLinkFinding(status, v1::HEALTH_PROBLEM_LINK_OMITS,
@@ -109,7 +110,7 @@ void AddBlindWatchFinding(v1::LinkStatus& status) {
 void AddLinkFindings(v1::LinkStatus& status) {
   AddLateWriteFindings(status);
   if (status.link().is_finished()) {
-    // The broker's report has a cut until it learns of the last promotion.
+    // The broker keeps reporting a consistent cut until it learns that the last topic was promoted.
     if (!status.sync().has_cut()) AddLateReaderFinding(status);
     return AddBlindWatchFinding(status);
   }

@@ -27,7 +27,8 @@ constexpr int64_t kRecordsToCheck = 32;
 constexpr Duration kShortSourcePatience = Duration::Seconds(15);
 // A mirror counts as complete if it has had all records within this time.
 constexpr Duration kCompleteMirrorAge = Duration::Seconds(2);
-// With a shorter time, a small `delete.retention.ms` would flood the metadata.
+// The mirror stores its completion time in the metadata at most this often, even if
+// `delete.retention.ms` is small.
 constexpr Duration kMinRenewalInterval = Duration::Seconds(15);
 
 // The source may have begun to compact while the link was not following it. The checks for

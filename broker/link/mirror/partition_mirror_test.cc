@@ -113,7 +113,7 @@ TEST_F(PartitionMirrorTest, AsksTheSourceWhetherAnElectionHasTruncatedACompacted
 
 class ShortTombstonesTest : public PartitionMirrorTest {
  protected:
-  // The source removes a record during a pause of ten seconds.
+  // While the mirror pauses for ten seconds, compaction at the source removes a record.
   ShortTombstonesTest() {
     is_compacted_ = true;
     tombstone_retention_ = Duration::Seconds(5);

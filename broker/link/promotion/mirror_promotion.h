@@ -74,7 +74,8 @@ class MirrorPromotion {
   bool HasStopped(const std::string& name, const SourceGroup& group) const;
   void CheckGroups(const v1::PromoteLinkRequest& request);
   void CheckGroup(const std::string& name, bool accepts_repeats);
-  // Call it after SyncAclsAndGroupSettings().
+  // Adds an obstacle if the group's topic for dead letters is not set in this cluster. Call it
+  // after SyncAclsAndGroupSettings().
   void CheckDeadLetters(const std::string& group);
   void CheckNewTopics(const TopicOmissions& omissions);
   Future<absl::Status> CheckOffsetsInOtherTopics(const v1::MoveLinkGroupsRequest& request,

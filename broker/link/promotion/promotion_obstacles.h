@@ -57,8 +57,8 @@ struct PromotionObstacles {
   bool has_seen_writes = false;
 };
 
-// Returns a text for each partition in which only an operator can know where the group continues;
-// see LowerTruncatedCommits().
+// Returns a message for each partition in which the group's committed offset lies beyond the end of
+// its leader epoch. An operator must then choose the offset; see LowerTruncatedCommits().
 std::vector<std::string> DescribeUnclearOffsets(const std::string& name,
                                                 const MirroredGroup& group);
 

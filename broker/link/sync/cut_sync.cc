@@ -76,8 +76,8 @@ int64_t FirstOffsetAfterPromotion(const MetadataImage& image, const v1::CopyRepo
 
 Future<absl::Status> CutSync::Read(const LinkClusters& ends) {
   const absl::Status added = co_await AddCut(ends);
-  // The source may have replaced the records that the groups of an older cut had read. After an
-  // error, the next round asks again.
+  // The source may have truncated its logs since an older cut was taken, so the offsets of every
+  // cut are checked again. If that check fails, the next call repeats it.
   const std::vector<SourceCut*> cuts = cuts_.All();
   for (SourceCut* cut : cuts) {
     SourceGroups checked = cut->groups;

@@ -19,7 +19,7 @@ struct GroupOmissions {
 };
 
 // Gives groups the settings that are set for them at the source, unless they are in use here. It
-// removes no setting. Returns the remaining differences.
+// removes no setting. Returns the settings that it could not copy.
 Future<absl::StatusOr<GroupOmissions>> SyncGroupSettings(const LinkClusters& ends,
                                                          const MirroredGroups& groups);
 

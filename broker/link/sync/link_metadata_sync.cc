@@ -77,7 +77,7 @@ Future<absl::StatusOr<MirroredGroups>> FindLateReaders(const LinkClusters& ends)
   const MirroredGroups unknown;
   const OffsetRound round{topics, no_copies, newest, newest, unknown};
   MirroredGroups groups = co_await StoreOffsets(ends, round);
-  // An operator may have deleted a group here.
+  // An operator may have deleted a group in this cluster.
   for (auto& [name, group] : groups)
     std::erase_if(group.left_behind, [](const auto& entry) { return !entry.second.here; });
   std::erase_if(groups, [](const auto& entry) { return entry.second.left_behind.empty(); });
@@ -124,7 +124,7 @@ Future<absl::Status> LinkMetadataSync::RunRound(v1::LinkRecord link) {
   if (link.settings().is_paused()) co_return absl::OkStatus();
   if (!link.is_finished()) CO_RETURN_IF_ERROR(co_await CopyAll(ends));
   if (link.is_finished()) {
-    // A source that fails does not end the report.
+    // If the source does not answer, the report keeps its previous contents.
     auto readers = co_await FindLateReaders(ends);
     if (readers.ok()) late_readers_ = *std::move(readers);
   }

@@ -58,7 +58,8 @@ class LinkMetadataSync {
   std::vector<std::string> omissions_;
   std::vector<std::string> unwatched_;
   std::vector<v1::LateWrites> late_writes_;
-  // Only for a finished link: the groups that have read further at the source than here.
+  // The groups whose offsets are higher at the source than in this cluster. The list is filled only
+  // after the link has promoted all its topics.
   MirroredGroups late_readers_;
   Future<bool> running_;
 };

@@ -42,7 +42,7 @@ struct MirroredGroup {
   bool is_share_group = false;
   bool can_have_settings = false;
   bool has_members_at_source = false;
-  // See SourceGroup.
+  // True if no member has ever joined the group at the source.
   bool has_only_offsets = false;
   bool has_members_here = false;
   // True if the group has offsets in topics that the link does not mirror, or has made its own

@@ -85,7 +85,7 @@ absl::Status CheckSpace(FreeSpaceMonitor& space, uint64_t written_bytes) {
 
 struct Compactor::Job {
   PartitionId id;
-  // See QueuedLog.
+  // Compaction ignores the records from this offset on.
   Offset end;
   uint64_t incarnation = 0;
   MonotonicTime started_at;

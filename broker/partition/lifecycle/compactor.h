@@ -63,7 +63,8 @@ class Compactor {
     uint64_t written_bytes = 0;
   };
 
-  // Returns true if the shard has all metadata that the controllers had at the given time.
+  // Returns true if this shard has applied every metadata change that was committed before the
+  // given time.
   using HasMetadataOf = std::function<bool(MonotonicTime)>;
 
   Compactor(const Options& options, HasMetadataOf has_metadata_of,

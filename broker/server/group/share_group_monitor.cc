@@ -30,7 +30,8 @@ ShareStatus StatusOf(const std::string& name, const group::ShareGroup& group, co
           /*has_members=*/!group.members.empty()};
 }
 
-// Each partition without stored progress uses up one of `lookups_left`.
+// Adds a status for each partition of the group's topics. Partitions without stored progress are
+// added only while `lookups_left` is above 0, and each one lowers it by one.
 void AddStatuses(const std::string& name, const group::ShareGroup& group,
                  const MetadataImage& metadata, size_t& lookups_left,
                  std::vector<ShareStatus>& statuses) {

@@ -24,7 +24,7 @@ namespace conclave::broker {
 namespace {
 
 constexpr Duration kShareQueryTimeout = Duration::Seconds(2);
-// A broker refuses a request with too many entries as a whole.
+// A broker refuses the whole request if it names too many partitions.
 constexpr size_t kMaxPartitionsOfQuery = 5000;
 
 class ShareSurvey : public std::enable_shared_from_this<ShareSurvey> {

@@ -37,7 +37,7 @@ class TransactionVerifier {
     // If true, the coordinator adds the partition to the transaction if it is missing there.
     bool adds = false;
     Done done;
-    // Add() sets this.
+    // The memory that Add() has reserved for the batch.
     FairBudget::Reservation memory = nullptr;
   };
 

@@ -110,7 +110,8 @@ std::optional<absl::Status> PasswordChecker::Start(const Attempt& attempt,
     if (accepted_.Use(attempt.connection(), now) &&
         accepted_.Use(attempt.digest + attempt.peer, now))
       return absl::OkStatus();
-    // A stranger may have taken the port of an ended connection, and must not guess without limit.
+    // An attacker may reuse the address and port of an earlier login. After one wrong password,
+    // that connection is therefore rate-limited like any other.
     accepted_.Remove(attempt.connection());
   }
   const auto running = waiting_.find(attempt.digest);

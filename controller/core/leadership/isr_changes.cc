@@ -202,7 +202,8 @@ class IsrChange {
     // A member of the ISR may stay while it is stopping. Otherwise a proposal that only removes
     // another member would fail.
     if (broker->stopping && !before_->InIsr(member)) return ineligible("it is stopping");
-    // The leader does not know of the damage. It still has the acknowledgements of that log.
+    // Only the controller knows that this follower's log is damaged. The leader still counts it as
+    // caught up.
     if (member == id && !before_->InIsr(id) && reports_.IsDamaged(id, id_))
       return ineligible("its log is damaged");
     return absl::OkStatus();

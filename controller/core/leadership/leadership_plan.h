@@ -185,8 +185,8 @@ class LeadershipPlan {
   std::optional<BrokerId> UncleanCandidate(const PartitionId& id, const Partition& partition) const;
 
   // Returns the longest available log among the RecoveryCandidates() of a partition that awaits its
-  // first election; otherwise nullopt. Another replica wins only if its log is longer, and does not
-  // end with an earlier epoch.
+  // first election; otherwise nullopt. A replica that was out of sync is chosen instead if its log
+  // is longer and its last leader epoch is not older.
   std::optional<BrokerId> BestAfterRecovery(const PartitionId& id,
                                             const Partition& partition) const;
 

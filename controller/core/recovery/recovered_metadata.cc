@@ -27,7 +27,8 @@ void AwaitAllReplicas(const MetadataImage& source, Partition& partition) {
   const bool awaits_replicas = AwaitsFirstElection(source, partition);
   partition.leader_epoch = LeaderEpoch(Skip(partition.leader_epoch.value()));
   partition.partition_epoch = PartitionEpoch(Skip(partition.partition_epoch.value()));
-  // The replicas that were lost after an earlier recovery must not count again.
+  // The partition has had no election since an earlier recovery. It keeps its list of replicas to
+  // wait for, because that list omits those whose disks were lost since.
   if (awaits_replicas) return;
   // The partition has lost all its complete replicas, so it must still wait for an operator.
   if (partition.isr.empty() && partition.elr.empty() && partition.stopped_uncleanly.empty()) return;

@@ -359,7 +359,7 @@ int ListGroups(const Globals& globals) {
 
 absl::StatusOr<v1::DeleteGroupResponse> DeleteOneGroup(AdminSession& session,
                                                        const std::string& name) {
-  // The deletion itself reports a missing group or permission.
+  // If DescribeGroup() fails, DeleteGroup() reports the missing group or permission.
   if (const auto group = session.DescribeGroup(name);
       group.ok() && group->type() == kShareGroupType) {
     ASSIGN_OR_RETURN(const auto progress, session.DescribeShareOffsets(name));

@@ -14,7 +14,8 @@
 namespace conclave::tools {
 
 // Returns NON_EMPTY_GROUP if failed jobs of a share group wait for their dead letters in `topics`,
-// or in any topic if that list is empty. Only the progress shows which jobs these are.
+// or in any topic if that list is empty. Deleting the group's progress would lose these dead
+// letters.
 inline absl::Status CheckNoLettersWait(const std::string& group,
                                        const v1::DescribeShareOffsetsResponse& progress,
                                        const std::vector<std::string>& topics = {}) {
