@@ -35,6 +35,11 @@ std::string GroupCoordinator::DrawMemberId() {
 
 void GroupCoordinator::Load(GroupImage groups, Offset epoch_start, Now now) {
   groups.RemoveIncomplete();
+  GroupRecordWriter writer(groups, now.wall);
+  // If the log has records, an earlier coordinator has stored the lost groups.
+  if (const auto lost = std::exchange(lost_groups_, {}); epoch_start == Offset(0))
+    PutLostGroups(lost, writer);
+  first_records_ = writer.TakeRecords();
   stale_offsets_.LowerBeforeLoad(groups);
   CoordinatorRuntime::Load(std::move(groups), epoch_start, now);
 }
@@ -114,6 +119,7 @@ std::optional<AppendTicket> GroupCoordinator::Finish(GroupRecordWriter& writer,
       if (!has_update) then.push_back(MemberUpdate{name});
     }
   }
+  if (!first_records_.empty() && !first_ticket_) first_ticket_ = Commit(first_records_, {}, now);
   return Commit(writer.TakeRecords(), std::move(then), now);
 }
 
@@ -153,11 +159,13 @@ size_t GroupCoordinator::BytesOf(const Deferred& deferred) const {
 }
 
 void GroupCoordinator::OnCommitted(AppendTicket ticket, Now now) {
+  if (ticket == first_ticket_) first_records_ = {};
   if (members_.classic() != nullptr) members_.classic()->Committed(ticket, now);
 }
 
 void GroupCoordinator::OnUndone(AppendTicket ticket, std::vector<Deferred> undone,
                                 const absl::Status& why, Now now) {
+  if (ticket <= first_ticket_) first_ticket_.reset();
   sessions_.Sync(now, why);
   share_members_.SyncSessions(now);
   for (Deferred& deferred : undone) Fail(std::move(deferred), why, now);

@@ -25,6 +25,7 @@
 #include "broker/group/group_record_writer.h"
 #include "broker/group/group_runtime.h"
 #include "broker/group/image.h"
+#include "broker/group/lost_groups.h"
 #include "broker/group/member_lookup.h"
 #include "broker/group/member_session_manager.h"
 #include "broker/group/offset_commit_handler.h"
@@ -70,6 +71,8 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
   // Sets the initial groups, replayed from the log below `epoch_start`. Call TopicsChanged() with
   // all topics first.
   void Load(GroupImage groups, Offset epoch_start, Now now);
+  // Sets the groups that Load() creates if the log is empty; see OffsetsOfLostGroups().
+  void SetLostGroups(std::vector<OffsetAtCut> offsets) { lost_groups_ = std::move(offsets); }
 
   // Returns the component of type `Part`, such as OffsetCommitHandler, or the coordinator itself.
   // Each request to a component gets exactly one Reply. Configure the TopicView and the
@@ -177,6 +180,12 @@ class GroupCoordinator final : public coordinator::CoordinatorRuntime<RuntimeTyp
   StaleOffsetCorrector stale_offsets_{*this, members_};
   TopicChangeHandler topic_changes_{*this,      topics_,        members_,
                                     consumers_, share_members_, stale_offsets_};
+
+  std::vector<OffsetAtCut> lost_groups_;
+  // The records of the lost groups, which the loaded state already includes. They must be in the
+  // log before any other record. `first_ticket_` is their last append, unless that has failed.
+  std::vector<GroupRecord> first_records_;
+  std::optional<AppendTicket> first_ticket_;
 
   // The time of the next attempt to adapt all groups to the current topics, after an append has
   // failed.

@@ -22,6 +22,7 @@ std::map<TopicId, v1::GroupPositions> PositionsOf(const std::string& name, const
     const std::vector<Truncation> truncations = TruncationsAfter(topics, name, id, known, progress);
     for (const Truncation& truncation : truncations) offset = std::min(offset, truncation.end);
     all[id.topic].set_group(name);
+    all[id.topic].set_is_share_group(progress != nullptr);
     v1::GroupPositions::Position& position = *all[id.topic].add_positions();
     position.set_partition(id.index.value());
     position.set_offset(offset.value());

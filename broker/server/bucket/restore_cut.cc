@@ -103,17 +103,24 @@ void FitCutToTopic(const v1::RestoredTopic& restored, bool has_later_group,
   }
 }
 
-// A cut only limits the offsets in __consumer_offsets. If a partition of that topic is lost, its
-// groups have no offsets, and their consumers may jump to the end. Returns a warning for each.
-std::vector<std::string> FindGroupsWithoutOffsets(const v1::BackupCut& cut,
+void AddGroupNames(const v1::BackupCut& cut, std::set<std::string>& names) {
+  for (const auto& topic : cut.topics()) {
+    for (const auto& group : topic.groups()) names.insert(group.group());
+  }
+}
+
+// If a partition of __consumer_offsets is lost, its coordinator takes the offsets from the `chosen`
+// cut. Other `groups` have no offsets, and their consumers may jump to the end. Returns a warning
+// for each of them.
+std::vector<std::string> FindGroupsWithoutOffsets(std::set<std::string> groups,
+                                                  const v1::BackupCut& chosen,
                                                   const v1::SetBucketResponse& response) {
   constexpr size_t kMaxNamedGroups = 1000;
   const auto offsets =
       std::ranges::find(response.topics(), kConsumerOffsetsTopic, &v1::RestoredTopic::name);
   if (offsets == response.topics().end() || offsets->partitions().empty()) return {};
-  std::set<std::string> groups;
-  for (const auto& topic : cut.topics()) {
-    for (const auto& group : topic.groups()) groups.insert(group.group());
+  for (const auto& topic : chosen.topics()) {
+    for (const auto& group : topic.groups()) groups.erase(group.group());
   }
   std::vector<std::string> warnings;
   for (const std::string& group : groups) {
@@ -171,7 +178,7 @@ Future<absl::Status> ChooseRestoreCut(bucket::BucketClient& client, bucket::Owne
   const bucket::UploadedTopics uploaded = RestoredTopicsOf(request.backup(), response);
   response.set_uses_newest_offsets(choice.uses_newest_offsets());
   v1::BackupCut chosen;
-  std::vector<std::string> risks;
+  std::set<std::string> groups;
   std::map<std::string, int> later_groups;
   bool has_choice = response.uses_newest_offsets() || choice.may_rewind_groups() ||
                     (keys.empty() && std::ranges::count(response.topics(), kConsumerOffsetsTopic,
@@ -181,7 +188,7 @@ Future<absl::Status> ChooseRestoreCut(bucket::BucketClient& client, bucket::Owne
     // A cluster that still owns the bucket deletes its obsolete cuts.
     if (bucket::FailureOf(cut.status()) == bucket::Failure::kNotFound) continue;
     CO_RETURN_IF_ERROR(cut.status());
-    if (risks.empty()) risks = FindGroupsWithoutOffsets(*cut, response);
+    AddGroupNames(*cut, groups);
     const std::string lagging = bucket::FindLaggingPartition(*cut, uploaded, choice);
     if (lagging.empty()) {
       chosen = *std::move(cut);
@@ -199,7 +206,8 @@ Future<absl::Status> ChooseRestoreCut(bucket::BucketClient& client, bucket::Owne
         keys.empty() ? "" : ", because it lacks records of ", response.cut().held_back_by(),
         ". Run 'conclave bucket restore' with --rewind-groups, so that groups repeat all their "
         "work; or with --exclude-from-cut or --newest-offsets, so that they may skip some");
-  for (const std::string& risk : risks) response.mutable_cut()->add_risks(risk);
+  for (const std::string& risk : FindGroupsWithoutOffsets(std::move(groups), chosen, response))
+    response.mutable_cut()->add_risks(risk);
   const bool has_repeated_choice = chosen.has_newest_offsets();
   chosen.set_has_newest_offsets(has_repeated_choice || response.uses_newest_offsets());
   ApplyRestoreCut(std::move(chosen), later_groups, request, response);

@@ -109,8 +109,9 @@ TEST_F(RestoreCutTest, ReportsGapsAndMissingCuts) {
   EXPECT_EQ(response_.cut().gaps_size(), 1);
 }
 
-TEST_F(RestoreCutTest, NamesAGroupWhoseOffsetsAreLost) {
-  StoreOffset(30, 100);
+TEST_F(RestoreCutTest, NamesAGroupThatIsNeitherInTheCutNorInTheOffsetsTopic) {
+  Store(v1::BackupCut());
+  StoreOffset(30, 101);
   for (const int64_t end : {0, 1}) {
     Restore();
     request_.mutable_backup()->add_topics()->mutable_topic()->set_topic_id(

@@ -74,6 +74,7 @@ class CoordinatorDriver : public std::enable_shared_from_this<CoordinatorDriver>
     coordinator->HighWatermark(base.leadership_->Find()->high_watermark(), base.Now());
   }
 
+  const PartitionId& partition() const { return leadership_->id(); }
   LeaderEpoch epoch() const { return leadership_->epoch(); }
   bool HasEnded() const { return leadership_->Find() == nullptr; }
   coordinator::Now Now() const;

@@ -5,6 +5,7 @@
 #include <variant>
 #include <vector>
 
+#include "broker/group/lost_groups.h"
 #include "broker/group/new_partitions.h"
 #include "broker/group/runtime_types.h"
 #include "broker/group/topic_view.h"
@@ -40,13 +41,14 @@ GroupCoordinatorDriver::GroupCoordinatorDriver(std::unique_ptr<Leadership> leade
   });
   coordinator_.part<group::TopicView>().SetLinks(image.links());
   coordinator_.part<group::TopicView>().SetRestoredEnds(
-      [&image](const PartitionId& partition, const std::string& group) {
-        return image.bucket().RestoredEndOf(partition, group);
+      [&image](const PartitionId& id, const std::string& group) {
+        return image.bucket().RestoredEndOf(id, group);
       });
   coordinator_.part<group::TopicView>().SetFirstEpochs([&image](const PartitionId& id) {
-    const Partition* partition = image.FindPartition(id);
-    return partition == nullptr ? LeaderEpoch(0) : partition->first_epoch;
+    const Partition* found = image.FindPartition(id);
+    return found == nullptr ? LeaderEpoch(0) : found->first_epoch;
   });
+  coordinator_.SetLostGroups(group::OffsetsOfLostGroups(image, partition()));
   std::vector<group::TopicChange> topics;
   for (const auto& [topic_id, topic] : image.topics_including_deleted()) {
     if (topic->deletion) continue;
