@@ -22,6 +22,7 @@
 #include "controller/bucket/restore_plan.h"
 #include "controller/bucket/unset_check.h"
 #include "controller/core/base/batch_builder.h"
+#include "controller/core/placement/moves.h"
 
 namespace conclave::controller {
 namespace {
@@ -32,6 +33,23 @@ Batches BatchesWith(v1::BucketRecord bucket, Now now) {
   BatchBuilder builder(now.wall);
   builder.Add(std::move(record));
   return builder.Take();
+}
+
+// Like BatchesWith(), but also finishes the moves that have waited for an incomplete bucket.
+absl::StatusOr<Batches> BatchesWithWaitingMoves(const MetadataImage& image, v1::BucketRecord bucket,
+                                                Now now) {
+  Batches batches = BatchesWith(std::move(bucket), now);
+  if (!image.bucket().record().is_incomplete()) return batches;
+  MetadataImage next = image;
+  RETURN_IF_ERROR(next.Apply({next.position().index + 1, next.position().term}, batches.front()));
+  BatchBuilder builder(now.wall);
+  for (const PartitionId& id : next.MovingPartitions()) {
+    Partition after = *next.FindPartition(id);
+    MaybeFinishMove(next, id, after);
+    AddChange(next, id, std::move(after), builder);
+  }
+  for (v1::MetadataBatch& batch : builder.Take()) batches.push_back(std::move(batch));
+  return batches;
 }
 
 absl::Status OtherBucket() {
@@ -81,7 +99,7 @@ absl::StatusOr<Batches> BatchesForReport(const MetadataImage& image, const Repli
     v1::BucketRecord changed = image.bucket().record();
     if (request.moves()) changed.set_url(asked.url());
     if (request.has_is_incomplete()) changed.set_is_incomplete(request.is_incomplete());
-    return BatchesWith(std::move(changed), now);
+    return BatchesWithWaitingMoves(image, std::move(changed), now);
   }
   if (asked.quorum_id() != image.history().quorum.ToBytes()) return OtherBucket();
   v1::BucketRecord bucket = image.bucket().record();
@@ -146,7 +164,8 @@ absl::StatusOr<Change<v1::AlterBucketResponse>> AlterBucket(const MetadataImage&
   v1::BucketRecord bucket = image.bucket().record();
   if (request.action() == v1::AlterBucketRequest::UNSET) {
     if (!request.allow_deletion()) RETURN_IF_ERROR(CheckUnsetLosesNothing(image, brokers));
-    if (image.bucket().is_set()) change.batches = BatchesWith({}, now);
+    if (!image.bucket().is_set()) return change;
+    ASSIGN_OR_RETURN(change.batches, BatchesWithWaitingMoves(image, {}, now));
     return change;
   }
   if (request.action() != v1::AlterBucketRequest::FLUSH)

@@ -14,7 +14,6 @@
 #include "controller/core/base/broker_records.h"
 #include "controller/core/leadership/leadership_plan.h"
 #include "controller/core/placement/moves.h"
-#include "controller/core/placement/reassignment.h"
 
 namespace conclave::controller {
 namespace {
@@ -43,9 +42,7 @@ class IsrChange {
     auto after = proposal_.hand_over() ? HandOver() : WithProposedIsr();
     if (!after.ok()) return after.status();
     after->partition_epoch = before_->partition_epoch + 1;
-    MaybeFinishReassignment(
-        *before_, [this](BrokerId broker) { return image_.FindBroker(broker)->IsEligible(); },
-        image_.feature_level(), *after);
+    MaybeFinishMove(image_, id_, *after);
     if (IsSynced()) after->flush_policy = WantedFlushPolicy(configs(), *after);
     return after;
   }
@@ -76,7 +73,7 @@ class IsrChange {
     if (IsSynced()) after.flush_policy = v1::FLUSH_POLICY_FSYNC;
     ChangeIsr(after, ProposedIsr(), Minimum());
     if (std::ranges::any_of(proposal_.new_isr(), &v1::IsrMember::is_future))
-      FinishDirectoryMove(after);
+      EndDirectoryMove(image_, id_, after);
     return after;
   }
 

@@ -14,7 +14,6 @@
 #include "controller/core/base/broker_names.h"
 #include "controller/core/base/partition_note.h"
 #include "controller/core/placement/moves.h"
-#include "controller/core/placement/reassignment.h"
 #include "controller/core/recovery/recovered_metadata.h"
 
 namespace conclave::controller {
@@ -723,12 +722,9 @@ void LeadershipPlan::ElectAllLeaderless() {
 
 void LeadershipPlan::AddRecords(BatchBuilder& builder) const {
   for (const auto& [id, edited] : edited_) {
-    const Partition& before = *image_.FindPartition(id);
     Partition after = edited;
     if (after.leader != kNoBroker && after.isr.size() >= MinimumOf(id)) ClearElr(after);
-    MaybeFinishReassignment(
-        before, [&](BrokerId broker) { return IsEligible(broker, after); }, image_.feature_level(),
-        after);
+    MaybeFinishMove(image_, id, after, [&](BrokerId broker) { return IsEligible(broker, after); });
     AddChange(image_, id, std::move(after), builder);
   }
 }

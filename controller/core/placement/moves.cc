@@ -17,6 +17,12 @@ PartitionMove NextMove(const Partition& before, v1::MoveReason reason) {
           before.move ? before.move->was_placed_by_hand : before.is_placed_by_hand};
 }
 
+bool MayHaveLostRecords(const MetadataImage& image, const PartitionId& id) {
+  return image.bucket().record().is_incomplete() &&
+         PartitionTier::Of(image, *image.FindTopicIncludingDeleted(id.topic), id.index)
+             .HasRecords();
+}
+
 }  // namespace
 
 absl::Status CheckBalanceLevel(const MetadataImage& image, const char* feature) {
@@ -71,11 +77,23 @@ Partition RedirectNewReplica(const Partition& before, const PartitionReplica& re
   return after;
 }
 
-void FinishDirectoryMove(Partition& partition) {
-  partition.replicas = partition.Target();
+void EndDirectoryMove(const MetadataImage& image, const PartitionId& id, Partition& partition) {
+  if (MayHaveLostRecords(image, id)) {
+    partition.is_placed_by_hand = partition.move->was_placed_by_hand;
+  } else {
+    partition.replicas = partition.Target();
+  }
   partition.move.reset();
   // The new log may be that of the leader, and the leader must forget the old one in any case.
   ++partition.leader_epoch;
+}
+
+void MaybeFinishMove(const MetadataImage& image, const PartitionId& id, Partition& after,
+                     std::function<bool(BrokerId)> is_eligible) {
+  if (!after.IsReassigned() || MayRemoveLastCopy(image, id, after)) return;
+  if (!is_eligible)
+    is_eligible = [&image](BrokerId broker) { return image.FindBroker(broker)->IsEligible(); };
+  MaybeFinishReassignment(*image.FindPartition(id), is_eligible, image.feature_level(), after);
 }
 
 Partition CancelMove(const MetadataImage& image, const Partition& before) {
@@ -102,9 +120,7 @@ bool AddChange(const MetadataImage& image, const PartitionId& id, Partition afte
 }
 
 bool MayRemoveLastCopy(const MetadataImage& image, const PartitionId& id, const Partition& after) {
-  if (!image.bucket().record().is_incomplete() ||
-      !PartitionTier::Of(image, *image.FindTopicIncludingDeleted(id.topic), id.index).HasRecords())
-    return false;
+  if (!MayHaveLostRecords(image, id)) return false;
   const Partition& before = *image.FindPartition(id);
   // The copy in another directory starts at the end of the tier, as every new replica does.
   if (after.future() != nullptr &&

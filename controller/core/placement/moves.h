@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_CONTROLLER_CORE_PLACEMENT_MOVES_H_
 #define CONCLAVE_CONTROLLER_CORE_PLACEMENT_MOVES_H_
 
+#include <functional>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -34,7 +35,13 @@ Partition BeginDirectoryMove(const Partition& before, const PartitionReplica& fu
 Partition RedirectNewReplica(const Partition& before, const PartitionReplica& replica);
 
 // Replaces the current replica with the future replica, which must have all committed records.
-void FinishDirectoryMove(Partition& partition);
+// Cancels the move instead if the bucket may have lost records that only the current replica has.
+void EndDirectoryMove(const MetadataImage& image, const PartitionId& id, Partition& partition);
+
+// Calls MaybeFinishReassignment() for the new state `after` of a partition, unless
+// MayRemoveLastCopy() is true. `is_eligible` says which brokers can lead; by default, `image` does.
+void MaybeFinishMove(const MetadataImage& image, const PartitionId& id, Partition& after,
+                     std::function<bool(BrokerId)> is_eligible = nullptr);
 
 // Cancels the running move, and returns the new partition state. A new in-sync replica stays until
 // all previous replicas are in sync, because it may have the only copy of some records.

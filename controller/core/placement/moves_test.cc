@@ -8,6 +8,7 @@
 #include "common/data/metadata/image.h"
 #include "common/data/metadata/partition.h"
 #include "common/data/metadata/testing.h"
+#include "controller/core/placement/reassignment.h"
 
 namespace conclave::controller {
 namespace {
@@ -41,6 +42,15 @@ TEST(MovesTest, NoLogIsRemovedWhileTheBucketLacksObjects) {
   EXPECT_TRUE(MayRemoveLastCopy(image, id, without_stopped));
   EXPECT_TRUE(MayRemoveLastCopy(image, id, in_other_directory));
   EXPECT_FALSE(MayRemoveLastCopy(image, id, before));
+
+  // Moves that have begun earlier keep the old logs, too.
+  Partition running = BeginReassignment(before, {before.replicas.front()}, kCutLevel);
+  MaybeFinishMove(image, id, running);
+  EXPECT_EQ(running.replicas, before.replicas);
+  Partition copied = in_other_directory;
+  EndDirectoryMove(image, id, copied);
+  EXPECT_EQ(copied.replicas, before.replicas);
+  EXPECT_FALSE(copied.IsMoving());
 }
 
 }  // namespace
