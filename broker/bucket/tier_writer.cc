@@ -28,11 +28,14 @@ constexpr int kMaxStoredProducers = 10'000;
 
 }  // namespace
 
-Future<absl::Status> TierWriter::Prepare() {
+Future<absl::Status> TierWriter::Prepare(bool may_lack_root) {
   if (unconfirmed_) co_return co_await Confirm();
   if (knows_bucket_) co_return absl::OkStatus();
   const bool is_new_owner = options_.authority.owner > std::max(1, pointer_.owner());
-  CO_RETURN_IF_ERROR(co_await (is_new_owner ? AdoptNewestRoot() : CompareWithBucket()));
+  const absl::Status result = co_await (is_new_owner ? AdoptNewestRoot() : CompareWithBucket());
+  if (is_new_owner && may_lack_root && bucket::IsLostOrDamaged(result))
+    co_return co_await AdoptOwnPointer();
+  CO_RETURN_IF_ERROR(result);
   knows_bucket_ = true;
   co_return absl::OkStatus();
 }
@@ -81,12 +84,24 @@ Future<absl::Status> TierWriter::AdoptNewestRoot() {
   if (!found) co_return co_await Publish(v1::TierRoot(), pointer_.generation() + 1);
   if (newest->authority == options_.authority) objects_ = std::max(objects_, newest->serial >> 32);
   v1::TierRoot root = found->root;
-  AddHandover(root.end(), root);
+  AddHandover(root.end(), *root.mutable_handovers());
   if (pointer_.undoes_deletions()) {
     const Retention up_to_cut = {.log_start = Offset(pointer_.log_start())};
     CO_ASSIGN_OR_RETURN(root, co_await Shorten(WithoutDeletions(root), up_to_cut));
   }
   co_return co_await Publish(root, std::max(newest->generation, pointer_.generation()) + 1);
+}
+
+Future<absl::Status> TierWriter::AdoptOwnPointer() {
+  CO_ASSIGN_OR_RETURN(const auto newest,
+                      co_await FindNameOfNewestRoot(environment_.client, options_.partition));
+  v1::TierPointer next = pointer_;
+  next.set_owner(options_.authority.owner);
+  // The rebuilt root must be newer than a damaged one.
+  next.set_generation(std::max(newest ? newest->generation : 0, pointer_.generation()) + 1);
+  AddHandover(next.end(), *next.mutable_handovers());
+  unconfirmed_ = {options_.authority, pointer_.generation(), std::move(next)};
+  co_return co_await Confirm();
 }
 
 Future<absl::Status> TierWriter::StartAt(Offset offset) {
@@ -244,7 +259,7 @@ Future<absl::Status> TierWriter::Publish(v1::TierRoot root, int64_t generation) 
   const bucket::OwnerNumber owner(options_.authority.owner);
   if (root.handovers().empty()) *root.mutable_handovers() = pointer_.handovers();
   if (pointer_.generation() == 0) {
-    AddHandover(/*offset=*/0, root);
+    AddHandover(/*offset=*/0, *root.mutable_handovers());
     // A new owner writes no root for an empty partition, so its next restore would use this one.
     CO_RETURN_IF_ERROR(co_await bucket::CheckNotReplaced(environment_.client, owner));
   }
@@ -268,9 +283,9 @@ Future<absl::Status> TierWriter::Confirm() {
   co_return absl::OkStatus();
 }
 
-void TierWriter::AddHandover(int64_t offset, v1::TierRoot& root) const {
+void TierWriter::AddHandover(int64_t offset,
+                             google::protobuf::RepeatedPtrField<v1::TierHandover>& all) const {
   constexpr int kMaxHandovers = 32;
-  auto& all = *root.mutable_handovers();
   const int32_t previous = all.empty() ? 1 : all.rbegin()->owner();
   if (options_.feature_level < kCutLevel || previous >= options_.authority.owner) return;
   if (all.size() >= kMaxHandovers) all.erase(all.begin());

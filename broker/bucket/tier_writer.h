@@ -88,9 +88,11 @@ class TierWriter {
   // Makes the writer ready for changes. Call it before a change if IsPrepared() is false. It may
   // change pointer():
   // - It repeats a commit whose result is not known.
-  // - If the pointer comes from an earlier owner, it adopts the newest root in the bucket.
+  // - If the pointer comes from an earlier owner, it adopts the newest root in the bucket. If that
+  //   root is lost or damaged, and `may_lack_root` is set, it continues the pointer instead. The
+  //   caller must then have all later records on disk, and must rebuild the manifest.
   // - Otherwise it returns POLICY_VIOLATION if the bucket has commits that the metadata lacks.
-  Future<absl::Status> Prepare();
+  Future<absl::Status> Prepare(bool may_lack_root = false);
 
   // Sets the offset at which uploads begin, for a log that does not start at 0. Returns
   // INVALID_REQUEST if the partition already has records in the bucket.
@@ -121,6 +123,7 @@ class TierWriter {
   absl::Status CheckPrepared() const;
   Future<absl::Status> CompareWithBucket();
   Future<absl::Status> AdoptNewestRoot();
+  Future<absl::Status> AdoptOwnPointer();
   ObjectName NewName(ObjectKind kind, int64_t first_offset, int64_t generation);
   // Uploads an object that has `prefix` and then `message` with a checksum. Returns the message's
   // range.
@@ -133,9 +136,9 @@ class TierWriter {
   absl::StatusOr<v1::TierRoot> TakeReplacement();
   Future<absl::Status> StoreFullPages(ManifestEdit& edit);
   Future<absl::Status> Publish(v1::TierRoot root, int64_t generation);
-  // Notes in `root` that this owner continues the partition at `offset`, unless it has done so
+  // Notes in `all` that this owner continues the partition at `offset`, unless it has done so
   // before.
-  void AddHandover(int64_t offset, v1::TierRoot& root) const;
+  void AddHandover(int64_t offset, google::protobuf::RepeatedPtrField<v1::TierHandover>& all) const;
   Future<absl::Status> Confirm();
 
   Options options_;

@@ -180,6 +180,23 @@ TEST(TierWriterTest, ANewOwnerDoesNotGoOnIfItsManifestIsMissing) {
   EXPECT_FALSE(writer.IsPrepared());
 }
 
+TEST(TierWriterTest, ANewOwnerWithAllRecordsRebuildsALostManifest) {
+  TierWorld world;
+  world.Fill(2);
+  const Offset end(world.pointer.end());
+  world.store.objects().erase(KeyOf(world.partition, world.pointer.root().object()));
+  ++world.owner.number;
+  ASSERT_EQ(world.Wait(bucket::ClaimBucket(world.client, world.owner)), absl::OkStatus());
+  ++world.authority.owner;
+  TierWriter writer = world.NewWriter();
+  ASSERT_EQ(world.Wait(writer.Prepare(/*may_lack_root=*/true)), absl::OkStatus());
+  EXPECT_EQ(world.pointer.owner(), 2);
+  writer.BeginRebuild(Offset(0));
+  ASSERT_EQ(world.Wait(writer.Salvage(end)).value_or(Offset(0)), end);
+  ASSERT_EQ(world.Wait(writer.FinishReplacement()), absl::OkStatus());
+  EXPECT_EQ(world.Compare(world.pointer), absl::OkStatus());
+}
+
 TEST(TierWriterTest, ARestoreUndoesTheDeletionsThatAreRemembered) {
   TierWorld world;
   world.Fill(20);

@@ -44,7 +44,8 @@ std::shared_ptr<TierWriterRegistry::Entry> TierWriterRegistry::EntryOf(
 }
 
 Future<absl::StatusOr<int64_t>> TierWriterRegistry::Change(PartitionId id, TierAuthority authority,
-                                                           int64_t generation, Work work) {
+                                                           int64_t generation, Work work,
+                                                           bool may_lack_root) {
   if (!IsCurrent(id, authority)) {
     co_return MakeError(v1::FENCED_LEADER_EPOCH,
                         "this broker is not the leader of the partition any more");
@@ -54,7 +55,7 @@ Future<absl::StatusOr<int64_t>> TierWriterRegistry::Change(PartitionId id, TierA
     co_return MakeError(v1::NOT_READY, "an earlier upload of the partition is still running");
   }
   entry->writer.SetFeatureLevel(image_.feature_level());
-  const absl::Status result = co_await Run(*entry, generation, work);
+  const absl::Status result = co_await Run(*entry, generation, work, may_lack_root);
   // Another bucket may be mounted at the same path now. A rebuild must not write into that one.
   // A replaced cluster must not upload again with each retry.
   if (bucket::IsLostOrDamaged(result) || ErrorCodeOf(result) == v1::POLICY_VIOLATION)
@@ -78,12 +79,13 @@ Future<absl::StatusOr<int64_t>> TierWriterRegistry::Confirm(PartitionId id,
   co_return co_await Change(id, authority, /*generation=*/-1, nullptr);
 }
 
-Future<absl::Status> TierWriterRegistry::Run(Entry& entry, int64_t generation, Work& work) {
+Future<absl::Status> TierWriterRegistry::Run(Entry& entry, int64_t generation, Work& work,
+                                             bool may_lack_root) {
   if (checked_owner_ != entry.authority.owner) {
     CO_RETURN_IF_ERROR(co_await bucket::CheckOwner(session_.uploads(), OwnerIn(image_)));
     checked_owner_ = entry.authority.owner;
   }
-  if (!entry.writer.IsPrepared()) CO_RETURN_IF_ERROR(co_await entry.writer.Prepare());
+  if (!entry.writer.IsPrepared()) CO_RETURN_IF_ERROR(co_await entry.writer.Prepare(may_lack_root));
   if (entry.writer.pointer().generation() != generation) co_return absl::OkStatus();
   co_return co_await work(entry.writer);
 }

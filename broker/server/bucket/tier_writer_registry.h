@@ -44,9 +44,9 @@ class TierWriterRegistry {
 
   // Runs `work` to modify the partition's data in the bucket. Skips `work` if the version of that
   // data is no longer `generation`. Returns the committed version. Returns FENCED_LEADER_EPOCH if
-  // `authority` is outdated.
+  // `authority` is outdated. For `may_lack_root`, see TierWriter::Prepare().
   Future<absl::StatusOr<int64_t>> Change(PartitionId id, TierAuthority authority,
-                                         int64_t generation, Work work);
+                                         int64_t generation, Work work, bool may_lack_root = false);
   // Finds out whether the controller has committed an upload whose response was lost. Returns the
   // committed version of the partition's manifest. It does not use the bucket.
   Future<absl::StatusOr<int64_t>> Confirm(PartitionId id, TierAuthority authority);
@@ -72,7 +72,7 @@ class TierWriterRegistry {
 
   bool IsCurrent(const PartitionId& id, const TierAuthority& authority) const;
   std::shared_ptr<Entry> EntryOf(const PartitionId& id, const TierAuthority& authority);
-  Future<absl::Status> Run(Entry& entry, int64_t generation, Work& work);
+  Future<absl::Status> Run(Entry& entry, int64_t generation, Work& work, bool may_lack_root);
 
   const MetadataImage& image_;
   const uint64_t bucket_id_;

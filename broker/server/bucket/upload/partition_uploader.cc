@@ -55,6 +55,14 @@ bool HasStaleBackup(const Replica& replica) {
          replica.log().compaction().clean_end.value() > tier.pointer.clean_end();
 }
 
+// Returns true if the disk continues the tier of the metadata without a gap. The leader then needs
+// no newer root from the bucket.
+bool HasAllLaterRecords(const Replica& replica) {
+  const PartitionTier& tier = replica.metadata().tier;
+  return replica.reader().ContinuesTier() && replica.reader().local_start() <= tier.end() &&
+         !tier.pointer.undoes_deletions();
+}
+
 // Returns the first offset of the oldest open transaction, or the log end if there is none.
 Offset FirstOpenTransaction(const Replica& replica) {
   return replica.log().transactions().LastStableOffset(replica.reader().end());
@@ -217,13 +225,15 @@ Future<absl::Status> PartitionUploader::Change(Work work, size_t bytes) {
   const TierStep::Kind kind = step_.kind;
   TierUpdater changes(context_, pointer, bytes);
   may_commit_ = true;
-  auto running = work == Work::kAdopt     ? changes.Adopt()
+  auto running = work == Work::kAdopt
+                     ? changes.Adopt(rebuilds_.is_damaged() && HasAllLaterRecords(replica()))
                  : work == Work::kConfirm ? changes.Confirm()
                                           : changes.Run(step_, facts_);
   const TierUpdater::Result result = co_await running;
   may_commit_ = !result.ok();
   flush_end_ = std::max(flush_end_, changes.compacted_end());
   prefers_upload_ = kind != TierStep::Kind::kUpload;
+  if (work == Work::kAdopt && bucket::IsLostOrDamaged(result.status())) rebuilds_.NoteDamage();
   if (work == Work::kStep) NoteStep(result.status(), Offset(pointer.end()));
   if (!result.ok() || step_.IsReplacement() || changes.has_replaced())
     sweeps_.ExpectOrphans(pointer.generation());

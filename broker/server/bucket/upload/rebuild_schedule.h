@@ -13,6 +13,7 @@ class RebuildSchedule {
  public:
   // Reports that an object is lost or damaged.
   void NoteDamage() { is_damaged_ = true; }
+  bool is_damaged() const { return is_damaged_; }
   // Reports that an operator has asked for a repair. That ends the pause.
   void Request() {
     is_damaged_ = is_requested_ = true;

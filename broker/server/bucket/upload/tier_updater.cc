@@ -52,8 +52,12 @@ Future<TierUpdater::Result> TierUpdater::Change(TierWriterRegistry::Work work) {
   });
 }
 
-Future<TierUpdater::Result> TierUpdater::Adopt() {
-  return Change([](bucket::TierWriter&) { return Immediately(absl::OkStatus()); });
+Future<TierUpdater::Result> TierUpdater::Adopt(bool may_lack_root) {
+  return context_.Call<Result>([id = context_.leadership->id(), authority = context_.authority,
+                                may_lack_root](TierWriterRegistry& writers) {
+    // No tier has the generation -1, so the registry only prepares the writer.
+    return writers.Change(id, authority, /*generation=*/-1, nullptr, may_lack_root);
+  });
 }
 
 Future<TierUpdater::Result> TierUpdater::Confirm() {

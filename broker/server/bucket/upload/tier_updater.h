@@ -33,8 +33,8 @@ class TierUpdater {
       : context_(context), pointer_(std::move(pointer)), object_bytes_(object_bytes) {}
 
   // Finds the newest version of the tier in the bucket, and makes it the current version; see
-  // PartitionTier::is_outdated.
-  Future<Result> Adopt();
+  // PartitionTier::is_outdated. For `may_lack_root`, see TierWriter::Prepare().
+  Future<Result> Adopt(bool may_lack_root);
   // Finds out whether the controller has committed an upload whose response was lost.
   Future<Result> Confirm();
   // Executes `step`, such as an upload. `log` is the state of the log for which the step was
