@@ -336,6 +336,44 @@ class BucketTest(unittest.TestCase):
         self.wait_until_only_in_bucket(cluster, "t", 100)
         self.assertEqual(self.read(cluster, "t"), values(0, 200))
 
+    def test_health_notices_the_lost_objects_of_an_idle_topic(self):
+        cluster = self.start()
+        self.create(cluster, "t", configs=TIERED[:1])
+        self.produce(cluster, "t", 0, 100)
+        cluster.must("bucket", "flush")
+        os.remove(self.record_objects()[0])
+        wait_until(lambda: "is missing" in cluster.cli("cluster", "health").stdout, "health names the loss")
+        cluster.must("bucket", "verify", "--repair")
+
+    def test_a_recovered_quorum_serves_a_partition_whose_root_is_lost(self):
+        cluster = self.start()
+        self.create(cluster, "t")
+        self.produce(cluster, "t", 0, 100)
+        self.wait_until_only_in_bucket(cluster, "t", 100)
+        cluster.kill_nodes()
+        for folder in glob.glob(f"{self.directory}/topics/*/0/roots"):
+            shutil.rmtree(folder)
+        recovery = run(CONCLAVE, "quorum", "recover", "--data-dir", f"{cluster.dir}/controller-1/data",
+                       "--broker-disks", "current", "--yes")
+        self.assertEqual(recovery.returncode, 0, recovery.stderr)
+        cluster.restart()
+        self.produce(cluster, "t", 100, 150)
+        cluster.must("bucket", "flush", "--timeout", 120)
+        cluster.must("bucket", "verify")
+        self.assertEqual(self.read(cluster, "t"), values(0, 150))
+
+    def test_the_cut_replaces_a_lost_backup_of_the_offsets(self):
+        old = self.fill_for_restore()
+        taken = old.must("consume", "t", "--share-group", "q", "--count", 40).split()
+        old.must("bucket", "flush")
+        [offsets] = old.json("topic", "describe", "__consumer_offsets")["topics"]
+        old.close()
+        shutil.rmtree(f"{self.directory}/topics/{offsets['id']}")
+        new = self.start(restore=("--restore", "--yes", "--exclude-from-cut", "__consumer_offsets"))
+        self.check_restored(new)
+        rest = new.must("consume", "t", "--share-group", "q", "--count", 60).split()
+        self.assertEqual(sorted(taken + rest), values(0, 100))
+
     def test_damage_stays_known_until_its_records_are_given_up(self):
         cluster = self.start(brokers=2)
         self.create(cluster, "t", replicas=2)

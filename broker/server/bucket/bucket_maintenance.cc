@@ -1,5 +1,6 @@
 #include "broker/server/bucket/bucket_maintenance.h"
 
+#include <algorithm>
 #include <set>
 #include <string>
 #include <utility>
@@ -13,6 +14,7 @@
 #include "common/base/error/coroutine_macros.h"
 #include "common/base/error/error.h"
 #include "common/base/executor/task_host.h"
+#include "common/data/feature/release.h"
 #include "common/data/metadata/partition_tier.h"
 #include "common/network/bucket/bucket_error.h"
 #include "common/network/bucket/ownership.h"
@@ -59,7 +61,8 @@ void BucketMaintenance::Tick(Duration interval) {
     backup_.running.emplace(is_owner ? Upload(interval) : Claim());
   }
   if (IsFree(check_, "find all objects, so the disks keep their uploaded records") && is_owner)
-    check_.running.emplace(CheckIncompleteBucket());
+    check_.running.emplace(image_.bucket().record().is_incomplete() ? CheckIncompleteBucket()
+                                                                    : LookForLostObjects(interval));
   if (IsFree(purge_, "delete the objects of purged topics") && is_owner)
     purge_.running.emplace(Purge(interval));
 }
@@ -86,9 +89,28 @@ Future<absl::Status> BucketMaintenance::Upload(Duration interval) {
   co_return result;
 }
 
-Future<absl::Status> BucketMaintenance::CheckIncompleteBucket() {
+Future<absl::Status> BucketMaintenance::LookForLostObjects(Duration interval) {
+  constexpr int kIntervalsBetweenSearches = 15;
   uncached_.reset();
-  if (!image_.bucket().record().is_incomplete()) co_return absl::OkStatus();
+  const Clock& clock = environment_.executor.clock();
+  const MonotonicTime begin = clock.Now();
+  // The search in a large bucket needs many requests, so it runs for at most 1 % of the time.
+  if (image_.feature_level() < kCutLevel ||
+      begin - searched_at_ < std::max(interval * kIntervalsBetweenSearches, search_time_ * 99))
+    co_return absl::OkStatus();
+  CO_ASSIGN_OR_RETURN(uncached_,
+                      environment_.open(image_.bucket().record().url(), /*is_new=*/false));
+  const absl::Status found = co_await CheckAllObjectsExist(image_, *uncached_);
+  searched_at_ = clock.Now();
+  search_time_ = found.ok() ? searched_at_ - begin : Duration();
+  // Other errors show no loss. The uploads and the check of the claim report a failing store.
+  if (ErrorCodeOf(found) != v1::POLICY_VIOLATION && !bucket::IsLostOrDamaged(found))
+    co_return absl::OkStatus();
+  LOG(WARNING) << "the bucket lacks objects: " << Describe(found);
+  co_return co_await SetIncomplete(image_, reports_, true);
+}
+
+Future<absl::Status> BucketMaintenance::CheckIncompleteBucket() {
   // The check of a large bucket needs many requests, so it runs for at most a tenth of the time.
   co_await Delay(environment_.executor, check_time_ * 9);
   const Clock& clock = environment_.executor.clock();

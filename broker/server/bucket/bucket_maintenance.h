@@ -24,9 +24,9 @@
 namespace conclave::broker {
 
 // Does the work that concerns the bucket as a whole: it finishes an interrupted restore, claims the
-// bucket after a recovery of the quorum, uploads the metadata and the cuts, and deletes the objects
-// of purged topics. The active broker with the lowest id does this. It is safe if several brokers
-// do it at the same time.
+// bucket after a recovery of the quorum, uploads the metadata and the cuts, looks for lost objects,
+// and deletes the objects of purged topics. The active broker with the lowest id does this. It is
+// safe if several brokers do it at the same time.
 //
 // Not thread-safe; use it on the bucket's executor. The references must outlive it.
 class BucketMaintenance {
@@ -54,6 +54,9 @@ class BucketMaintenance {
   Future<absl::Status> FinishRestore();
   Future<absl::Status> Claim();
   Future<absl::Status> Upload(Duration interval);
+  // Lists the objects of all partitions from time to time, because nobody else notices a loss in an
+  // idle topic. Sets v1::BucketRecord.is_incomplete if one is missing.
+  Future<absl::Status> LookForLostObjects(Duration interval);
   // Clears v1::BucketRecord.is_incomplete when no object is missing any more.
   Future<absl::Status> CheckIncompleteBucket();
   Future<absl::Status> Purge(Duration interval);
@@ -70,9 +73,13 @@ class BucketMaintenance {
   // For each purged topic, the time at which the broker lists its objects again. An upload may have
   // arrived after the last deletion.
   std::map<TopicId, MonotonicTime> next_purge_;
-  // The clients of the last CheckIncompleteBucket(), and the time in which it has found a loss.
+  // The clients of the last search for lost objects.
   std::shared_ptr<BucketClientSet> uncached_;
+  // The time in which the last CheckIncompleteBucket() has found a loss.
   Duration check_time_;
+  // The end and the duration of the last LookForLostObjects().
+  MonotonicTime searched_at_ = environment_.executor.clock().Now();
+  Duration search_time_;
   Duty check_;
   Duty backup_;
   Duty purge_;

@@ -129,6 +129,22 @@ v1::TierPointer RestorablePointerOf(const MetadataImage& image, const PartitionI
   return pointer;
 }
 
+// The leader deletes the objects of an old manifest. So a missing object counts only if the
+// partition still has the same manifest afterwards, or if three manifests in a row lack one.
+Future<absl::Status> CheckCurrentObjectsExist(const MetadataImage& image, PartitionId id,
+                                              BucketClientSet& session) {
+  for (int attempt = 1;; ++attempt) {
+    // The topic may have been purged meanwhile.
+    const v1::TierPointer pointer = RestorablePointerOf(image, id);
+    if (pointer.owner() == 0) co_return absl::OkStatus();
+    const absl::Status found =
+        co_await CheckObjectsExist({session.read_cache(), id, pointer}, session.reads());
+    if (found.ok() || attempt == 3 ||
+        image.bucket().PointerOf(id).generation() == pointer.generation())
+      co_return found;
+  }
+}
+
 constexpr char kDamageFolder[] = "damaged";
 
 std::string KeyOfDamageNote(const PartitionId& id) {
@@ -143,8 +159,7 @@ Future<absl::Status> CheckAllObjectsExist(const MetadataImage& image, BucketClie
   image.bucket().ForEachTier([&](const PartitionId& id, const auto&) { partitions.push_back(id); });
   std::deque<Future<absl::Status>> checks;
   for (const PartitionId& id : partitions) {
-    checks.push_back(CheckObjectsExist({session.read_cache(), id, RestorablePointerOf(image, id)},
-                                       session.reads()));
+    checks.push_back(CheckCurrentObjectsExist(image, id, session));
     for (; checks.size() >= kParallelChecks; checks.pop_front())
       CO_RETURN_IF_ERROR(co_await checks.front());
   }
