@@ -121,6 +121,8 @@ void OffsetCommitHandler::StoreOffsets(RequestId request, const v1::CommitOffset
     result.set_topic_id(partition.topic.ToBytes());
     StoredOffset stored{Offset(PositionOf(offset)), LeaderEpochOf(offset), offset.metadata(), topic,
                         now.wall};
+    if (commit.kafka_rules())
+      stored.leader_epoch = ConfirmedEpoch(runtime_.topics(), partition, LeaderEpochOf(offset));
     stored.truncation_epoch = EpochOfLastTruncation(runtime_.topics(), partition);
     stored.moved_from_link = runtime_.topics().links().CopyingLinkOf(partition.topic);
     const Group* group = runtime_.speculative().Find(commit.group());

@@ -615,6 +615,34 @@ TEST_F(OffsetsTest, AnAbsentLeaderEpochIsNotEpochZero) {
   }
 }
 
+TEST_F(OffsetsTest, AnOldEpochOfAKafkaClientStaysOnlyIfRecordsWereLostSince) {
+  harness.coordinator->part<TopicView>().SetCleanEpochs([](const PartitionId&) {
+    return TopicView::CleanEpochs{.first = LeaderEpoch(2), .current = LeaderEpoch(7)};
+  });
+  const auto stored_for = [this](int32_t epoch, bool is_from_kafka = true) {
+    v1::CommitOffsetsRequest commit;
+    commit.set_group("g");
+    commit.set_member_epoch(-1);
+    commit.set_kafka_rules(is_from_kafka);
+    commit.add_offsets()->set_topic("t");
+    commit.mutable_offsets(0)->set_leader_epoch(epoch);
+    harness.coordinator->part<OffsetCommitHandler>().CommitOffsets(harness.NewRequest(), commit,
+                                                                   harness.now);
+    harness.Run();
+    return std::get<v1::FetchOffsetsResponse>(harness.ReplyTo(harness.Fetch("g"))->response)
+        .offsets(0)
+        .leader_epoch();
+  };
+  EXPECT_EQ(stored_for(2), 7);
+  EXPECT_EQ(stored_for(1), 1) << "the next consumer must notice the unclean election";
+  EXPECT_EQ(stored_for(-1), -1);
+  EXPECT_EQ(stored_for(8), 8);
+  EXPECT_EQ(stored_for(2, /*is_from_kafka=*/false), 2);
+  harness.restored_end = RestoredEnd{LeaderEpoch(5), Offset(100)};
+  EXPECT_EQ(stored_for(4), 4) << "the next consumer must notice the restore";
+  EXPECT_EQ(stored_for(5), 7);
+}
+
 TEST_F(OffsetsTest, TheAmbiguousEpochOfAnOldVersionStaysAbsent) {
   StoredOffset old;
   old.leader_epoch.reset();

@@ -65,6 +65,18 @@ class TopicView {
     return find_first_epoch_ ? find_first_epoch_(id) : LeaderEpoch(0);
   }
 
+  // The leader epochs of a partition from its last unclean election up to the present one.
+  struct CleanEpochs {
+    LeaderEpoch first;
+    LeaderEpoch current;
+  };
+  using CleanEpochsFinder = std::function<std::optional<CleanEpochs>(const PartitionId&)>;
+  // Sets the callback that returns these epochs; nullopt if the metadata does not have them.
+  void SetCleanEpochs(CleanEpochsFinder find) { find_clean_epochs_ = std::move(find); }
+  std::optional<CleanEpochs> FindCleanEpochs(const PartitionId& id) const {
+    return find_clean_epochs_ ? find_clean_epochs_(id) : std::nullopt;
+  }
+
   // Sets the state of the cluster links. `links` must outlive this object. Without this call, no
   // topic has a link.
   void SetLinks(const LinkState& links) { links_ = &links; }
@@ -103,6 +115,7 @@ class TopicView {
   std::function<bool(TopicId)> has_dead_letters_;
   RestoredEndFinder find_restored_end_;
   std::function<LeaderEpoch(const PartitionId&)> find_first_epoch_;
+  CleanEpochsFinder find_clean_epochs_;
   const LinkState* links_ = nullptr;
   std::map<std::string, TopicInfo> by_name_;
   std::map<TopicId, Named> by_id_;

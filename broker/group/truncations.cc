@@ -44,6 +44,12 @@ LeaderEpoch EpochOfLastTruncation(const TopicView& topics, const PartitionId& id
   return last;
 }
 
+LeaderEpoch ConfirmedEpoch(const TopicView& topics, const PartitionId& id, LeaderEpoch epoch) {
+  const auto clean = topics.FindCleanEpochs(id);
+  if (!clean || epoch < std::max(clean->first, EpochOfLastTruncation(topics, id))) return epoch;
+  return std::max(epoch, clean->current);
+}
+
 uint32_t ChecksumOfProgress(const share::Progress& progress) {
   std::string text = absl::StrCat(progress.end.offset.value());
   for (const auto& [number, page] : progress.pages) {

@@ -40,6 +40,14 @@ const char* ToString(Truncation::Cause cause);
 // offset commits store it as `truncation_epoch`.
 LeaderEpoch EpochOfLastTruncation(const TopicView& topics, const PartitionId& id);
 
+// Returns the leader epoch to store with an offset that a Kafka client has committed with `epoch`.
+// That is the partition's present epoch if the log has lost no committed record since `epoch`.
+// Otherwise it is `epoch`, so that the next consumer notices the truncation (KIP-320).
+//
+// Sarama repeats the epoch that it has fetched at its start with all later offsets. After any
+// election, such a commit would look as if it had read truncated records.
+LeaderEpoch ConfirmedEpoch(const TopicView& topics, const PartitionId& id, LeaderEpoch epoch);
+
 // Returns a checksum of the offsets that a share group has finished. Backups store it, so the
 // calculation must never change.
 uint32_t ChecksumOfProgress(const share::Progress& progress);

@@ -15,6 +15,11 @@ std::optional<int64_t> PartitionProgress::lag() const {
   return std::max<int64_t>(0, *high_watermark - next - unread_markers);
 }
 
+bool PartitionProgress::IsBeyondItsEpoch() const {
+  return committed &&
+         ResumeOffset(*committed, leader_epoch.value_or(-1), epoch_starts) < *committed;
+}
+
 void GroupProgress::AddCommitted(
     const google::protobuf::RepeatedPtrField<v1::CommittedOffset>& offsets) {
   for (const v1::CommittedOffset& offset : offsets) {
@@ -86,10 +91,16 @@ bool GroupProgress::CountsCompactedOffsets() const {
 }
 
 std::string GroupProgress::Note() const {
-  const std::string note = UnknownNote();
-  if (!CountsCompactedOffsets()) return note;
-  return absl::StrCat(note, note.empty() ? "" : ", ",
-                      "includes records that compaction has removed");
+  std::string note = UnknownNote();
+  const auto add = [&note](const char* text) {
+    absl::StrAppend(&note, note.empty() ? "" : ", ", text);
+  };
+  if (CountsCompactedOffsets()) add("includes records that compaction has removed");
+  const auto is_beyond = [](const auto& entry) { return entry.second.IsBeyondItsEpoch(); };
+  if (std::ranges::any_of(partitions_, is_beyond))
+    add("counts from a truncation of the log; Sarama does not go back there, so set the offsets "
+        "of such a group with 'conclave offsets set'");
+  return note;
 }
 
 std::string GroupProgress::UnknownNote() const {

@@ -34,6 +34,8 @@ struct PartitionProgress {
   // The number of records that the group has not read yet. Deleted records and markers do not
   // count. Unknown without a committed offset, because only the consumers know their reset policy.
   std::optional<int64_t> lag() const;
+  // Returns true if the committed offset lies beyond the end of its leader epoch.
+  bool IsBeyondItsEpoch() const;
 };
 
 // The progress of a group in all partitions of the topics that it reads.

@@ -54,6 +54,7 @@ TEST_F(GroupProgressTest, CountsTheRecordsThatReplaceTruncatedOnes) {
     group_.mutable_offsets(partition)->set_leader_epoch(partition + 1);
   }
   EXPECT_EQ(Progress().lag(), 25 + 5);
+  EXPECT_TRUE(Progress().Note().starts_with("counts from a truncation of the log"));
 }
 
 TEST_F(GroupProgressTest, SumsTheLagWithoutDeletedRecords) {

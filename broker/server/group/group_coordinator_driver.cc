@@ -1,6 +1,7 @@
 #include "broker/server/group/group_coordinator_driver.h"
 
 #include <cstdint>
+#include <optional>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -11,11 +12,22 @@
 #include "broker/group/topic_view.h"
 #include "common/base/types/ids.h"
 #include "common/data/config/topic_config.h"
+#include "common/data/feature/release.h"
 #include "common/data/metadata/image.h"
 #include "common/data/metadata/partition.h"
 #include "common/data/metadata/topic.h"
 
 namespace conclave::broker {
+namespace {
+
+std::optional<group::TopicView::CleanEpochs> CleanEpochsOf(const MetadataImage& image,
+                                                           const PartitionId& id) {
+  const Partition* partition = image.FindPartition(id);
+  if (partition == nullptr || image.feature_level() < kPartitionHistoryLevel) return std::nullopt;
+  return group::TopicView::CleanEpochs{partition->unclean_epoch, partition->leader_epoch};
+}
+
+}  // namespace
 
 GroupCoordinatorDriver::GroupCoordinatorDriver(std::unique_ptr<Leadership> leadership,
                                                group::CoordinatorConfig config,
@@ -49,6 +61,8 @@ GroupCoordinatorDriver::GroupCoordinatorDriver(std::unique_ptr<Leadership> leade
     return found == nullptr ? LeaderEpoch(0) : found->first_epoch;
   });
   coordinator_.SetLostGroups(group::OffsetsOfLostGroups(image, partition()));
+  coordinator_.part<group::TopicView>().SetCleanEpochs(
+      [&image](const PartitionId& id) { return CleanEpochsOf(image, id); });
   std::vector<group::TopicChange> topics;
   for (const auto& [topic_id, topic] : image.topics_including_deleted()) {
     if (topic->deletion) continue;
