@@ -23,7 +23,7 @@ std::vector<Truncation> TruncationsAfter(const TopicView& topics, const std::str
     const Offset limit = is_unchanged ? end->offset : end->group_offset.value_or(end->offset);
     found.push_back({kRestore, end->restore_epoch, std::min(end->offset, limit), LeaderEpoch(-1)});
   }
-  const auto& linked = topics.links().CopyOf(id);
+  const auto& linked = topics.links().LastRewoundCopyOf(id);
   // A consumer that starts below the log start may jump to the end.
   const Offset end(std::max<int64_t>({linked.rewind().offset(), linked.begin_offset(), 0}));
   if (const LeaderEpoch epoch(linked.rewind().leader_epoch()); epoch > known)

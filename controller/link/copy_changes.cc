@@ -36,7 +36,8 @@ absl::Status ChangeCopy(const MetadataImage& image, uint64_t link,
       partition->leader_epoch != LeaderEpoch(asked.leader_epoch()) ||
       next.version() != present.version() + 1 || IsStopped(present.state()))
     return ChangedMeanwhile("the partition");
-  if (next.begin_offset() < 0 || next.rewind().offset() < 0 || !v1::CopyState_IsValid(next.state()))
+  if (next.begin_offset() < 0 || next.rewind().offset() < 0 || next.is_from_former_link() ||
+      !v1::CopyState_IsValid(next.state()))
     return MakeError(v1::INVALID_REQUEST, "the new state of the partition is invalid");
   if (next.has_rewind() && next.rewind().leader_epoch() == 0) {
     if (present.state() != v1::COPY_STATE_ALIGNING && present.state() != v1::COPY_STATE_RESTARTING)

@@ -161,6 +161,37 @@ TEST_F(LinkChangesTest, OnlyAnOperatorAllowsARewind) {
   EXPECT_EQ(SetState(v1::COPY_STATE_COPYING, 1), v1::NONE);
 }
 
+class RewoundCopyTest : public LinkChangesTest {
+ protected:
+  RewoundCopyTest() {
+    v1::MetadataBatch upgrade;
+    auto& level = *upgrade.add_records()->mutable_feature_level();
+    level.set_feature_level(kCutLevel);
+    level.set_required_level(kCutLevel);
+    Apply({upgrade});
+    EXPECT_EQ(SetState(v1::COPY_STATE_COPYING, 0, /*rewinds=*/true), v1::NONE);
+  }
+  int32_t EpochOfRewind() const {
+    return image_.links().LastRewoundCopyOf(id_).rewind().leader_epoch();
+  }
+};
+
+TEST_F(RewoundCopyTest, ARewindOutlastsItsLink) {
+  v1::DeleteLinkRequest deletion;
+  deletion.set_name("old");
+  deletion.set_allow_loss(true);
+  Apply(DeleteLink(image_, deletion, {})->batches);
+  EXPECT_EQ(image_.links().FindTopic(id_.topic), nullptr);
+  EXPECT_EQ(EpochOfRewind(), 1);
+}
+
+TEST_F(RewoundCopyTest, ARewindStaysUntilItsTopicIsPurged) {
+  Apply({metadata_testing::BatchOf().DeleteTopic(id_.topic, "t").batch()});
+  EXPECT_EQ(EpochOfRewind(), 1);
+  Apply({metadata_testing::BatchOf().RemoveTopic(id_.topic).batch()});
+  EXPECT_EQ(EpochOfRewind(), 0);
+}
+
 TEST_F(LinkChangesTest, APromotionNeedsThePresentLeaderAndIsFinal) {
   EXPECT_EQ(Promote(0), v1::INVALID_UPDATE_VERSION);
   SetState(v1::COPY_STATE_COPYING, 0, /*rewinds=*/true);

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
+#include <string>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -13,6 +15,8 @@
 #include "common/base/types/ids.h"
 #include "common/base/types/strong_int.h"
 #include "common/data/record/batch_check.h"
+#include "common/data/record/batch_header.h"
+#include "common/data/record/transaction_marker.h"
 
 namespace conclave::link {
 namespace {
@@ -21,22 +25,58 @@ namespace {
 constexpr int64_t kRecordsToAlign = 10'000;
 constexpr int kMaxKeptMarkers = 1000;
 
-// Returns a rewind to `offset` with the first marker of each producer from there on.
-Future<absl::StatusOr<v1::LinkRewind>> RewindWithMarkers(const SourceAndMirror& logs,
-                                                         Offset offset) {
+// Returns a rewind to `offset` with the first marker of each producer from there on. It stops
+// reading as soon as it has more than kMaxKeptMarkers.
+Future<absl::StatusOr<v1::LinkRewind>> ReadFirstMarkers(const SourceAndMirror& logs,
+                                                        Offset offset) {
   v1::LinkRewind rewind;
   if (offset < logs.log.start) co_return rewind;
   rewind.set_offset(offset.value());
   std::set<ProducerId> producers;
-  while (offset < logs.log.end) {
+  while (offset < logs.log.end && rewind.markers_size() <= kMaxKeptMarkers) {
     CO_ASSIGN_OR_RETURN(const BatchRange range, co_await logs.target.Read(offset));
     for (const ProducedBatch& batch : range.batches) {
       if (batch.header.is_control() && producers.insert(batch.header.producer_id).second)
         rewind.add_markers(batch.bytes.ToString());
     }
-    // A rewind to offset 0 needs no markers.
-    if (rewind.markers_size() > kMaxKeptMarkers) co_return v1::LinkRewind();
     offset = range.end;
+  }
+  co_return rewind;
+}
+
+// Returns a rewind to `offset` with the first marker of each producer from there on, or a rewind to
+// offset 0, which needs no markers.
+Future<absl::StatusOr<v1::LinkRewind>> RewindWithMarkers(const SourceAndMirror& logs,
+                                                         Offset offset) {
+  CO_ASSIGN_OR_RETURN(v1::LinkRewind rewind, co_await ReadFirstMarkers(logs, offset));
+  if (rewind.markers_size() > kMaxKeptMarkers) rewind.Clear();
+  co_return rewind;
+}
+
+// Records in `is_committed` how each producer's transaction has ended, according to `rewind`.
+void AddOutcomes(const v1::LinkRewind& rewind, std::map<int64_t, bool>& is_committed) {
+  for (const int64_t producer : rewind.committed_producers()) is_committed[producer] = true;
+  for (const std::string& bytes : rewind.markers()) {
+    if (bytes.size() < kBatchHeaderBytes) continue;
+    if (const auto marker = MarkerOf(ParseBatchHeader(bytes)))
+      is_committed[marker->producer_id.value()] = marker->is_commit;
+  }
+}
+
+// Returns `rewind` with the producers whose commit markers it removes. It includes those of the
+// `previous` rewind, because their transactions may still be open.
+Future<absl::StatusOr<v1::LinkRewind>> WithCommittedProducers(const SourceAndMirror& logs,
+                                                              v1::LinkRewind previous,
+                                                              v1::LinkRewind rewind) {
+  const Offset offset(rewind.offset());
+  if (!logs.log.has_cut_level || offset <= logs.log.start || !logs.target.CanRewind(offset))
+    co_return rewind;
+  CO_ASSIGN_OR_RETURN(const v1::LinkRewind removed, co_await ReadFirstMarkers(logs, offset));
+  std::map<int64_t, bool> outcomes;
+  AddOutcomes(previous, outcomes);
+  AddOutcomes(removed, outcomes);
+  for (const auto& [producer, is_committed] : outcomes) {
+    if (is_committed) rewind.add_committed_producers(producer);
   }
   co_return rewind;
 }
@@ -92,6 +132,7 @@ Future<absl::StatusOr<v1::LinkedPartitionRecord>> PlanAlignment(const SourceAndM
   if (comparison.equal_records() > 0) rewind.set_offset(comparison.agreed_end().value());
   if (Offset(rewind.offset()) < logs.log.end) {
     CO_ASSIGN_OR_RETURN(rewind, co_await RespectCompaction(logs, rewind));
+    CO_ASSIGN_OR_RETURN(rewind, co_await WithCommittedProducers(logs, record.rewind(), rewind));
     co_return WithRewind(logs, record, rewind);
   }
   // Each tombstone that the log lacks was written after its last record.

@@ -1,5 +1,6 @@
 #include "broker/link/mirror/partition_mirror.h"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <set>
@@ -9,6 +10,7 @@
 #include "broker/link/mirror/committed_batches.h"
 #include "broker/link/source/fetch_rate_limiter.h"
 #include "broker/link/testing/memory_source.h"
+#include "broker/link/testing/source_batches.h"
 #include "common/base/error/error.h"
 #include "common/data/record/batch_check.h"
 
@@ -145,6 +147,25 @@ TEST_F(PartitionMirrorTest, ATakenOverLogContinuesIfTheSourceHasDeletedAllItsRec
   EXPECT_EQ(record_.state(), v1::COPY_STATE_COPYING);
   EXPECT_EQ(start_, Offset(3));
   EXPECT_EQ(log_.end, Offset(4));
+}
+
+TEST_F(PartitionMirrorTest, ATakeOverRemembersTheCommitsThatItsFirstRewindRemoves) {
+  is_paused_ = true;
+  RunSeconds(2);
+  log_.batches = {BatchOfValues(0, "a"),
+                  BatchOfValues(1, "b", /*producer=*/7),
+                  BatchOfValues(2, "c", /*producer=*/8),
+                  MarkerAt(3, 7, /*is_commit=*/true),
+                  MarkerAt(4, 9),
+                  MarkerAt(5, 8, /*is_commit=*/true),
+                  BatchOfValues(6, "x")};
+  log_.end = Offset(7);
+  record_.set_state(v1::COPY_STATE_ALIGNING);
+  is_paused_ = false;
+  RunSeconds(2);
+  EXPECT_EQ(record_.rewind().offset(), 3);
+  EXPECT_THAT(record_.rewind().committed_producers(), testing::ElementsAre(7, 8));
+  EXPECT_THAT(record_.rewind().markers(), testing::IsEmpty());
 }
 
 TEST_F(PartitionMirrorTest, WaitsBeforeItBelievesThatTheSourceIsShorter) {

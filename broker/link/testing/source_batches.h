@@ -30,9 +30,10 @@ inline ProducedBatch BatchOfValues(int64_t base, std::string_view values, int64_
   return {bytes, *ParseBatchHeader(bytes, 0)};
 }
 
-inline ProducedBatch MarkerAt(int64_t offset, int64_t producer) {
+inline ProducedBatch MarkerAt(int64_t offset, int64_t producer, bool is_commit = false) {
   const Buffer bytes =
-      PatchBatch(MarkerBatch({ProducerId(producer), ProducerEpoch(0)}, LeaderEpoch(0), WallTime()),
+      PatchBatch(MarkerBatch({ProducerId(producer), ProducerEpoch(0), 0, is_commit}, LeaderEpoch(0),
+                             WallTime()),
                  Offset(offset), LeaderEpoch(0));
   return {bytes, *ParseBatchHeader(bytes, 0)};
 }

@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_BROKER_SERVER_TRANSACTION_KEPT_MARKERS_H_
 #define CONCLAVE_BROKER_SERVER_TRANSACTION_KEPT_MARKERS_H_
 
+#include <algorithm>
 #include <string>
 
 #include "common/base/types/ids.h"
@@ -11,8 +12,8 @@
 namespace conclave::broker {
 
 // Returns true if the rewind of a link has removed the commit marker of an open transaction, whose
-// last record is at `last_offset`. The link appends such markers again, but a forced promotion can
-// end it before.
+// last record is at `last_offset`. The link would end such a transaction itself, but a forced
+// promotion or the deletion of the link can come first.
 inline bool HasKeptCommit(const v1::LinkRewind& rewind, ProducerId producer, Offset last_offset) {
   if (last_offset < Offset(0) || last_offset >= Offset(rewind.offset())) return false;
   for (const std::string& bytes : rewind.markers()) {
@@ -20,7 +21,7 @@ inline bool HasKeptCommit(const v1::LinkRewind& rewind, ProducerId producer, Off
     const auto marker = MarkerOf(ParseBatchHeader(bytes));
     if (marker && marker->producer_id == producer) return marker->is_commit;
   }
-  return false;
+  return std::ranges::count(rewind.committed_producers(), producer.value()) > 0;
 }
 
 }  // namespace conclave::broker

@@ -18,6 +18,9 @@ TEST(KeptMarkersTest, DecideOnlyTransactionsFromBeforeTheRewind) {
   EXPECT_FALSE(HasKeptCommit(rewind, ProducerId(1), Offset(10)));
   EXPECT_FALSE(HasKeptCommit(rewind, ProducerId(2), Offset(9)));
   EXPECT_FALSE(HasKeptCommit(rewind, ProducerId(3), Offset(9)));
+  rewind.add_committed_producers(3);
+  EXPECT_TRUE(HasKeptCommit(rewind, ProducerId(3), Offset(9)));
+  EXPECT_FALSE(HasKeptCommit(rewind, ProducerId(3), Offset(10)));
 }
 
 }  // namespace

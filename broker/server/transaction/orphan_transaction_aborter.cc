@@ -103,8 +103,8 @@ void OrphanTransactionAborter::EndInPartition(ProducerId producer, const Partiti
   if (open == nullptr) return;
   // The marker repeats the last known number, so that it affects no later transaction.
   TransactionMarker marker{producer, open->epoch};
-  marker.is_commit =
-      HasKeptCommit(replicas_.image().links().CopyOf(id).rewind(), producer, last_offset);
+  marker.is_commit = HasKeptCommit(replicas_.image().links().LastRewoundCopyOf(id).rewind(),
+                                   producer, last_offset);
   // Records after the end of the tier may belong to a later transaction.
   if (const Offset uploaded = replica->metadata().tier.end();
       !marker.is_commit && open->first_offset < uploaded && last_offset < uploaded) {

@@ -63,6 +63,12 @@ const v1::LinkedPartitionRecord& LinkState::CopyOf(const PartitionId& id) const 
   return v1::LinkedPartitionRecord::default_instance();
 }
 
+const v1::LinkedPartitionRecord& LinkState::LastRewoundCopyOf(const PartitionId& id) const {
+  const v1::LinkedPartitionRecord& present = CopyOf(id);
+  const auto kept = kept_rewinds_->find(id);
+  return present.has_rewind() || kept == kept_rewinds_->end() ? present : kept->second.message;
+}
+
 std::vector<v1::MetadataRecord> LinkState::ToRecords() const {
   std::vector<v1::MetadataRecord> records;
   for (const auto& [id, link] : *links_) {
@@ -78,6 +84,8 @@ std::vector<v1::MetadataRecord> LinkState::ToRecords() const {
     for (const auto& [index, partition] : topic->partitions)
       *records.emplace_back().mutable_linked_partition() = partition.message;
   }
+  for (const auto& [id, kept] : *kept_rewinds_)
+    *records.emplace_back().mutable_linked_partition() = kept.message;
   return records;
 }
 
@@ -97,11 +105,33 @@ void LinkState::SetTopic(TopicId topic, const v1::LinkedTopicRecord& record) {
 }
 
 void LinkState::SetPartition(const PartitionId& id, const v1::LinkedPartitionRecord& record) {
-  topics_.Edit().at(id.topic).Edit().partitions[id.index].message = record;
+  if (record.is_from_former_link()) {
+    kept_rewinds_.Edit()[id].message = record;
+  } else {
+    topics_.Edit().at(id.topic).Edit().partitions[id.index].message = record;
+  }
 }
 
 void LinkState::ForgetTopic(TopicId topic) {
   if (topics_->contains(topic)) topics_.Edit().erase(topic);
+}
+
+void LinkState::KeepRewinds(TopicId topic) {
+  const auto linked = topics_->find(topic);
+  if (linked == topics_->end()) return;
+  for (const auto& [index, partition] : linked->second->partitions) {
+    if (!partition.message.has_rewind()) continue;
+    v1::LinkedPartitionRecord kept = partition.message;
+    kept.set_is_from_former_link(true);
+    SetPartition({topic, index}, kept);
+  }
+}
+
+void LinkState::ForgetKeptRewinds(TopicId topic) {
+  const auto first = kept_rewinds_->lower_bound({topic, PartitionIndex(0)});
+  if (first == kept_rewinds_->end() || first->first.topic != topic) return;
+  std::erase_if(kept_rewinds_.Edit(),
+                [topic](const auto& entry) { return entry.first.topic == topic; });
 }
 
 bool LinkState::WasCopied(const v1::Acl& acl) const {

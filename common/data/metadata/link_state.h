@@ -47,6 +47,9 @@ class LinkState {
   // Returns the mirroring state of a partition. Returns an empty record, whose version is 0, if
   // nothing is stored for the partition.
   const v1::LinkedPartitionRecord& CopyOf(const PartitionId& id) const;
+  // Returns the record with the last rewind of a partition, even if its link has been deleted.
+  // Returns a record without a rewind if there was none.
+  const v1::LinkedPartitionRecord& LastRewoundCopyOf(const PartitionId& id) const;
   // Returns true if a planned promotion has found this transaction committed at its source.
   bool HasSourceCommit(uint64_t digest) const;
   // Returns the ACLs that a link has created. The link must exist.
@@ -64,6 +67,10 @@ class LinkState {
   void SetTopic(TopicId topic, const v1::LinkedTopicRecord& record);
   void SetPartition(const PartitionId& id, const v1::LinkedPartitionRecord& record);
   void ForgetTopic(TopicId topic);
+  // Keeps the rewinds of a topic that is about to leave its link. Open transactions and committed
+  // offsets may not have followed them yet.
+  void KeepRewinds(TopicId topic);
+  void ForgetKeptRewinds(TopicId topic);
   void AddAcl(uint64_t link, const v1::Acl& acl) { links_.Edit().at(link).acls.Edit().Add(acl); }
   void ForgetAcl(const v1::Acl& acl);
 
@@ -83,6 +90,7 @@ class LinkState {
 
   CopyOnWrite<std::map<uint64_t, Link>> links_;
   CopyOnWrite<std::map<TopicId, CopyOnWrite<LinkedTopic>>> topics_;
+  CopyOnWrite<std::map<PartitionId, Comparable<v1::LinkedPartitionRecord>>> kept_rewinds_;
 };
 
 // Returns the POLICY_VIOLATION for a client that tries to change a topic which a link copies.

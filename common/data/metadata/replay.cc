@@ -10,6 +10,7 @@
 #include "common/base/error/status_macros.h"
 #include "common/base/types/ids.h"
 #include "common/data/config/topic_defaults.h"
+#include "common/data/feature/release.h"
 #include "common/data/metadata/acl.h"
 #include "common/data/metadata/history_mark.h"
 #include "common/data/metadata/offsets_topic.h"
@@ -300,6 +301,10 @@ LinkState& MetadataReplay::EditLinks() {
   return links;
 }
 
+void MetadataReplay::KeepRewinds(TopicId topic) {
+  if (image_.feature_level() >= kCutLevel) EditLinks().KeepRewinds(topic);
+}
+
 absl::Status MetadataReplay::Replay(const v1::LinkRecord& record) {
   const v1::LinkRecord* named = image_.links().Find(record.name());
   if (record.id() == 0 || record.name().empty() || record.bootstrap().empty() ||
@@ -309,6 +314,7 @@ absl::Status MetadataReplay::Replay(const v1::LinkRecord& record) {
   if (record.removed()) {
     for (const TopicId topic : image_.links().TopicsOf(record.id())) {
       if (image_.links().CopyingLinkOf(topic) != 0) delta_.topic_configs.insert(topic);
+      KeepRewinds(topic);
     }
   }
   EditLinks().SetLink(record);
@@ -321,6 +327,9 @@ absl::Status MetadataReplay::Replay(const v1::LinkedTopicRecord& record) {
   if (topic == nullptr) return UnknownTopic(record.topic_id());
   if (IsInternalTopicName(topic->name) || image_.links().Find(record.link_id()) == nullptr)
     return InvalidRecord("topic " + topic->name + " is internal, or its link does not exist");
+  if (const v1::LinkedTopicRecord* old = image_.links().FindTopic(id);
+      old != nullptr && old->link_id() != record.link_id())
+    KeepRewinds(id);
   EditLinks().SetTopic(id, record);
   delta_.topic_configs.insert(id);
   return absl::OkStatus();
@@ -328,7 +337,8 @@ absl::Status MetadataReplay::Replay(const v1::LinkedTopicRecord& record) {
 
 absl::Status MetadataReplay::Replay(const v1::LinkedPartitionRecord& record) {
   const PartitionId id = PartitionIdIn(record);
-  if (image_.FindPartition(id) == nullptr || image_.links().FindTopic(id.topic) == nullptr ||
+  if (image_.FindPartition(id) == nullptr ||
+      (!record.is_from_former_link() && image_.links().FindTopic(id.topic) == nullptr) ||
       record.version() <= 0 || record.begin_offset() < 0 || record.rewind().offset() < 0) {
     return InvalidRecord(absl::StrCat("the copy of partition ", ToString(id),
                                       " is invalid, or no link has this partition"));
@@ -464,6 +474,7 @@ absl::Status MetadataReplay::ReplayTopicChange(const v1::TopicRecord& record) {
   undo_.push_back([this, id = *id, name = topic->name, deletion = topic->deletion] {
     image_.RenameTopic(id, name, deletion);
   });
+  KeepRewinds(*id);
   EditLinks().ForgetTopic(*id);
   delta_.TopicRenamed(*id, topic->name);
   image_.RenameTopic(*id, NameIn(record), DeletionIn(record));
@@ -480,6 +491,7 @@ absl::Status MetadataReplay::Replay(const v1::RemoveTopicRecord& record) {
   }
   if (image_.bucket().RestoredEndOf({*id, PartitionIndex(0)})) EditBucket().ForgetRestoredEnds(*id);
   EditLinks().ForgetTopic(*id);
+  EditLinks().ForgetKeptRewinds(*id);
   auto topic = std::make_shared<Topic>(image_.TakeTopic(*id));
   delta_.TopicPurged(*id, topic->name);
   undo_.push_back([this, topic] { image_.PutTopic(std::move(*topic)); });

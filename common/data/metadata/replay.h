@@ -72,6 +72,8 @@ class MetadataReplay {
   absl::Status Replay(const v1::CopiedAclRecord& record);
   // Returns the mutable state of the cluster links. RollBack() undoes any changes to it.
   LinkState& EditLinks();
+  // Call this before a topic leaves its link.
+  void KeepRewinds(TopicId topic);
   // Returns the mutable state of the bucket. RollBack() undoes any changes to it.
   BucketState& EditBucket();
   // Returns the mutable security metadata. RollBack() undoes any changes to it.

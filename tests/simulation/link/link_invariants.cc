@@ -58,7 +58,7 @@ bool LinkInvariants::AdaptsOwnCommitToRewind(const Place& place, const std::stri
   const auto& groups = history.LogOf(place).groups;
   const auto previous = groups.find(group);
   if (previous == groups.end() || previous->second.metadata == source_.name()) return false;
-  const auto& rewind = history.CopyOf(place).rewind();
+  const auto& rewind = history.image().links().LastRewoundCopyOf(history.IdOf(place)).rewind();
   return offset.truncation_epoch < LeaderEpoch(rewind.leader_epoch()) && offset.metadata.empty() &&
          offset.committed_at == previous->second.committed_at &&
          offset.offset <= previous->second.offset;

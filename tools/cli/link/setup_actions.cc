@@ -199,9 +199,8 @@ absl::StatusOr<int> DeleteLink(const LinkContext& context) {
       !context.Confirm(ListText("These topics were not promoted, and may lack records of the "
                                 "source. They will accept records from producers:",
                                 copies) +
-                       "If a take-over or a repair has not caught up, the deletion can abort "
-                       "committed transactions. To keep them, run 'conclave link promote --force', "
-                       "and delete the link a minute later.\n")) {
+                       "If a take-over or a repair has not caught up, the last transactions may be "
+                       "incomplete. Below feature level 6, they may also be aborted.\n")) {
     return kRefused;
   }
   RETURN_IF_ERROR(context.session.Call(&client::LinkAdmin::Delete, request).status());
