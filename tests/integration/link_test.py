@@ -69,11 +69,11 @@ class PlainLinkTest(LinkCase):
 
         self.old.must("offsets", "set", "billing", "orders", "--to", "end")
         write(self.old, "orders", 1, "unread")
-        self.new.must("link", "move-group", "orders", "billing")
+        self.new.must("link", "move-group", "orders", "billing", "--quiet-seconds", 1)
         self.assertEqual(self.new.must("consume", "orders", "--group", "billing", "--count", 1), "unread-0\n")
 
         write(self.old, "orders", 5)
-        self.assertEqual(self.new.json("link", "promote", "orders")["topics"], ["orders"])
+        self.assertEqual(self.new.json("link", "promote", "orders", "--quiet-seconds", 1)["topics"], ["orders"])
         self.assertEqual(records(self.new, "orders"), records(self.old, "orders"))
         write(self.new, "orders", 1)
         self.assertEqual(self.new.json("link", "verify", "orders")["equal_records"], 26)
@@ -122,16 +122,26 @@ class PlainLinkTest(LinkCase):
     def test_a_group_does_not_move_without_its_offsets_in_a_promoted_topic(self):
         self.link("promoted", "--partitions", 1)
         self.old.must("offsets", "set", "late", "promoted", "--to", 5)
-        self.new.must("link", "promote", "promoted", "promoted")
+        self.new.must("link", "promote", "promoted", "promoted", "--quiet-seconds", 1)
         self.old.must("offsets", "set", "late", "promoted", "--to", 20)
         self.refused(self.new, "up to offset 20", "link", "move-group", "promoted", "late", "--timeout", 1, code=3)
         self.new.must("offsets", "set", "late", "promoted", "--to", 20)
         self.new.must("link", "move-group", "promoted", "late")
 
+    def test_a_move_waits_for_a_consumer_that_assigns_its_own_partitions(self):
+        self.link("manual", "--partitions", 1)
+        self.old.must("offsets", "set", "slow", "manual", "--to", 5)
+        for move in ("move-group", "manual", "slow"), ("promote", "manual"):
+            self.refused(self.new, "may still run", "link", *move, "--quiet-seconds", 600, "--timeout", 1, code=3)
+        self.new.must("link", "move-group", "manual", "slow", "--quiet-seconds", 2)
+        self.old.must("offsets", "set", "slow", "manual", "--to", "end")
+        self.new.must("link", "promote", "manual", "--quiet-seconds", 600)
+
     def test_health_names_a_group_that_continues_at_the_source(self):
         self.link("assigned", "--partitions", 1)
         self.old.must("offsets", "set", "loner", "assigned", "--to", 5)
-        self.assertIn("group loner commits without members", self.new.must("link", "promote", "assigned"))
+        promoted = self.new.must("link", "promote", "assigned", "--quiet-seconds", 1)
+        self.assertIn("group loner commits without members", promoted)
         self.old.must("offsets", "set", "loner", "assigned", "--to", 20)
         wait_until(lambda: "group loner has read further" in self.new.cli("cluster", "health").stdout,
                    "health names the group")

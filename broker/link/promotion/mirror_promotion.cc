@@ -12,6 +12,7 @@
 #include "broker/link/source/source_offsets.h"
 #include "broker/link/source/source_settings.h"
 #include "broker/link/sync/acl_sync.h"
+#include "broker/link/sync/commit_watch.h"
 #include "broker/link/sync/group_settings_sync.h"
 #include "broker/link/sync/topic_sync.h"
 #include "common/base/error/coroutine_macros.h"
@@ -78,7 +79,10 @@ Future<absl::StatusOr<v1::MoveLinkGroupsResponse>> MirrorPromotion::MoveGroups(
   const IsFinal is_final = [&](const std::string& name, const SourceGroup& group) {
     return HasStopped(name, group) && std::ranges::count(request.groups(), name) > 0;
   };
-  if (co_await ObserveTwice(is_final)) {
+  const MustBeQuiet must_be_quiet = [&](const std::string& name, const MirroredGroup&) {
+    return std::ranges::count(request.groups(), name) > 0;
+  };
+  if (co_await ObserveTwice(is_final, must_be_quiet, request.group_quiet_ms())) {
     for (const std::string& group : request.groups()) {
       CheckGroup(group, /*accepts_repeats=*/false);
       if (after_.groups.contains(group) && !after_.groups.at(group).left_behind.empty())
@@ -192,7 +196,8 @@ Future<bool> MirrorPromotion::WarnOfLocalGroups() {
 }
 
 bool MirrorPromotion::HasStopped(const std::string& name, const SourceGroup& group) const {
-  return !group.has_members && before_.groups.contains(name) &&
+  return !group.has_members && !recent_committers_.contains(name) &&
+         before_.groups.contains(name) &&
          std::ranges::all_of(before_.groups.at(name).positions, [&](const auto& entry) {
            return group.offsets.contains(entry.first) &&
                   group.offsets.at(entry.first).offset == entry.second.at_source;
@@ -200,6 +205,9 @@ bool MirrorPromotion::HasStopped(const std::string& name, const SourceGroup& gro
 }
 
 void MirrorPromotion::CheckGroup(const std::string& name, bool accepts_repeats) {
+  if (const auto recent = recent_committers_.find(name); recent != recent_committers_.end())
+    return found_.obstacles.push_back(
+        absl::StrCat("group ", SourceText(name), ": ", recent->second));
   found_.CheckGroup(name, before_.groups, after_.groups, after_.ends);
   if (!after_.groups.contains(name)) return;
   const MirroredGroup& group = after_.groups.at(name);
@@ -207,8 +215,9 @@ void MirrorPromotion::CheckGroup(const std::string& name, bool accepts_repeats) 
   if (group.has_only_offsets && !group.HasMoved())
     found_.warnings.push_back(absl::StrCat(
         "group ", SourceText(name),
-        " commits without members, so the link cannot see whether its consumers have stopped. If "
-        "one still runs at the source, the group repeats its further records here"));
+        " commits without members, so the link cannot see a consumer that is idle or commits "
+        "rarely. "
+        "If one still runs at the source, the group repeats its further records here"));
   if (!group.is_share_group) return;
   found_.CheckFinishedRecords(name, group, accepts_repeats);
   found_.CheckQuietPartitions(name, group, after_.ends, accepts_repeats);
@@ -233,13 +242,36 @@ Future<absl::Status> MirrorPromotion::Observe(Observation& observation, IsFinal 
   co_return absl::OkStatus();
 }
 
-Future<bool> MirrorPromotion::ObserveTwice(IsFinal is_final) {
+Future<bool> MirrorPromotion::FindRecentCommitters(MustBeQuiet must_be_quiet, int64_t quiet_ms) {
+  v1::FindQuietTimesRequest request;
+  request.set_link_id(link_.id());
+  for (const auto& [name, group] : before_.groups) {
+    if (group.error.ok() && !group.has_members_at_source && !group.is_share_group &&
+        !group.positions.empty() && must_be_quiet(name, group))
+      *request.add_groups() = CommitWatch::QuestionFor(name, group);
+  }
+  if (quiet_ms <= 0 || request.groups().empty()) co_return true;
+  const auto response = co_await local_.FindQuietTimes(request);
+  for (int i = 0; i < request.groups_size(); ++i) {
+    if (response.ok() && response->quiet_ms(i) >= quiet_ms) continue;
+    recent_committers_[request.groups(i).name()] = absl::StrCat(
+        "a consumer that assigns its own partitions may still run at the source; stop it. The link "
+        "must then see the same offsets for ",
+        quiet_ms / 1000, " s (--quiet-seconds)",
+        response.ok() ? "" : ", but it cannot watch them: ", response.status().message());
+  }
+  co_return true;
+}
+
+Future<bool> MirrorPromotion::ObserveTwice(IsFinal is_final, MustBeQuiet must_be_quiet,
+                                           int64_t group_quiet_ms) {
   absl::Status observed = source_.status();
   if (link_.settings().is_paused())
     observed = MakeError(v1::NOT_READY, "the link is paused; run 'conclave link resume ",
                          link_.name(), "'");
   if (observed.ok()) observed = co_await Observe(before_, nullptr);
   if (observed.ok()) {
+    co_await FindRecentCommitters(must_be_quiet, group_quiet_ms);
     const LinkedTopics all = CopiedTopicsOf(local_.image(), link_.id());
     const SourceEnds ends = co_await ReadSourceEnds(**source_, all);
     co_await Delay(executor_, Duration::Seconds(1));
@@ -262,7 +294,11 @@ Future<bool> MirrorPromotion::FindObstacles(const v1::PromoteLinkRequest& reques
            (HasStopped(name, group) || std::ranges::count(request.ignored_groups(), name) > 0);
   };
   found_.quiet_ms = request.quiet_ms();
-  if (!co_await ObserveTwice(is_final)) co_return false;
+  // The topics get no more records at the source, so a consumer at their end cannot read any.
+  const MustBeQuiet must_be_quiet = [this](const std::string&, const MirroredGroup& group) {
+    return HasUnreadRecords(group, before_.ends);
+  };
+  if (!co_await ObserveTwice(is_final, must_be_quiet, request.group_quiet_ms())) co_return false;
   const absl::Status synced = co_await SyncTheRest(request.topics().empty());
   if (!synced.ok()) found_.obstacles.emplace_back(synced.message());
   CheckGroups(request);

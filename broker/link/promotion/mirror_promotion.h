@@ -3,7 +3,9 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -58,7 +60,11 @@ class MirrorPromotion {
   // `is_final` selects the groups that get their newest offsets, without waiting for a consistent
   // cut.
   using IsFinal = std::function<bool(const std::string& name, const SourceGroup& group)>;
-  Future<bool> ObserveTwice(IsFinal is_final);
+  // `must_be_quiet` selects the groups that must not have committed for `group_quiet_ms`.
+  using MustBeQuiet = std::function<bool(const std::string& name, const MirroredGroup& group)>;
+  Future<bool> ObserveTwice(IsFinal is_final, MustBeQuiet must_be_quiet, int64_t group_quiet_ms);
+  // Fills `recent_committers_` after the first observation.
+  Future<bool> FindRecentCommitters(MustBeQuiet must_be_quiet, int64_t quiet_ms);
   Future<absl::Status> Observe(Observation& observation, IsFinal is_final);
   Future<bool> CheckTopics(LogStarts released, PromotionObstacles& found);
   // Finds the transactions whose commit a producer may repeat in this cluster.
@@ -70,7 +76,7 @@ class MirrorPromotion {
   Future<absl::Status> SyncTheRest(bool promotes_all);
   Future<bool> NameOpenTransactions();
   // Returns true if the group has no members, and has committed nothing since the first
-  // observation.
+  // observation or shortly before it.
   bool HasStopped(const std::string& name, const SourceGroup& group) const;
   void CheckGroups(const v1::PromoteLinkRequest& request);
   void CheckGroup(const std::string& name, bool accepts_repeats);
@@ -96,6 +102,8 @@ class MirrorPromotion {
   LinkedTopics topics_;
   Observation before_;
   Observation after_;
+  // The groups without members whose consumers may still run at the source, with the reason.
+  std::map<std::string, std::string> recent_committers_;
   MirrorReports copies_;
   // True if the mirrors had reached the ends of the last observation.
   bool are_topics_copied_ = false;

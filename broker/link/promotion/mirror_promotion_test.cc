@@ -98,6 +98,35 @@ TEST_F(MirrorPromotionTest, APauseOfAProducerIsNotEnough) {
   EXPECT_THAT(Promote().obstacles(), Contains(HasSubstr("may only be pausing")));
 }
 
+TEST_F(MirrorPromotionTest, APauseBetweenTheCommitsOfAConsumerIsNotEnough) {
+  const auto waits = Contains(HasSubstr("group g: a consumer that assigns its own partitions"));
+  v1::MoveLinkGroupsRequest move;
+  move.add_groups("g");
+  move.set_group_quiet_ms(15'000);
+  request_.set_group_quiet_ms(15'000);
+  source_.groups["g"] = 2;
+  group_quiet_ms_ = 3'000;
+  EXPECT_THAT(Promote().obstacles(), waits);
+  EXPECT_THAT(Attempt(&MirrorPromotion::MoveGroups, move).obstacles(), waits);
+  group_quiet_ms_ = MakeError(v1::NOT_READY, "no answer");
+  EXPECT_THAT(Promote().obstacles(), waits);
+  EXPECT_FALSE(promoted_);
+  group_quiet_ms_ = 15'000;
+  EXPECT_THAT(Attempt(&MirrorPromotion::MoveGroups, move).obstacles(), testing::IsEmpty());
+  EXPECT_THAT(Promote().obstacles(), testing::IsEmpty());
+}
+
+TEST_F(MirrorPromotionTest, AConsumerAtTheEndDelaysItsGroupButNoPromotion) {
+  source_.groups["g"] = 3;
+  v1::MoveLinkGroupsRequest move;
+  move.add_groups("g");
+  move.set_group_quiet_ms(15'000);
+  EXPECT_THAT(Attempt(&MirrorPromotion::MoveGroups, move).obstacles(),
+              Contains(HasSubstr("may still run")));
+  request_.set_group_quiet_ms(15'000);
+  EXPECT_THAT(Promote().obstacles(), testing::IsEmpty());
+}
+
 TEST_F(MirrorPromotionTest, AnOffsetBeyondItsLeaderEpochWaitsForTheOperator) {
   source_.groups["g"] = 3;
   report_.set_agreed_source_epoch(source_.leader_epoch = 1);

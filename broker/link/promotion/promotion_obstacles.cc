@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <set>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -207,6 +208,20 @@ void PromotionObstacles::CheckQuietPartitions(const std::string& name, const Mir
                                 "or run 'conclave link promote --accept-repeats'"));
     }
   }
+}
+
+bool HasUnreadRecords(const MirroredGroup& group, const SourceEnds& ends) {
+  std::set<std::string> topics;
+  for (const auto& [key, position] : group.positions) topics.insert(key.first);
+  for (const std::string& topic : topics) {
+    for (int32_t partition = 0; const SourceEnd& end : ends.at(topic)) {
+      const auto position = group.positions.find({topic, partition++});
+      if (!end.bounds.ok()) return true;
+      const int64_t next = position == group.positions.end() ? 0 : position->second.at_source;
+      if (std::max(next, end.bounds->start.value()) < end.bounds->end.value()) return true;
+    }
+  }
+  return false;
 }
 
 std::vector<std::string> DescribeUnclearOffsets(const std::string& name,

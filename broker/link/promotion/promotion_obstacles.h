@@ -57,6 +57,10 @@ struct PromotionObstacles {
   bool has_seen_writes = false;
 };
 
+// Returns false if the group has committed the source's end in each partition of its topics that
+// has records.
+bool HasUnreadRecords(const MirroredGroup& group, const SourceEnds& ends);
+
 // Returns a message for each partition in which the group's committed offset lies beyond the end of
 // its leader epoch. An operator must then choose the offset; see LowerTruncatedCommits().
 std::vector<std::string> DescribeUnclearOffsets(const std::string& name,

@@ -37,6 +37,10 @@ class DestinationCluster {
   // Asks the partition leaders for the status of the link's mirrors. A partition is left out if its
   // leader does not answer. The mirrors may delete their records before `released`.
   virtual Future<MirrorReports> DescribeCopies(uint64_t link, LogStarts released = {}) = 0;
+  // Asks the broker that copies the offsets of links. A response has one entry for each group of
+  // the request.
+  virtual Future<absl::StatusOr<v1::FindQuietTimesResponse>> FindQuietTimes(
+      v1::FindQuietTimesRequest request) = 0;
   // Sends a group's offsets from the source cluster to its coordinator in this cluster. A response
   // has one entry for each offset of the request.
   virtual Future<absl::StatusOr<v1::CopyOffsetsResponse>> CopyOffsets(

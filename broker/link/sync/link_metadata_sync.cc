@@ -136,6 +136,7 @@ Future<absl::Status> LinkMetadataSync::CopyAll(const LinkClusters& ends) {
   const auto topics = co_await SyncTopics(ends);
   const absl::Status read = co_await offsets_.Read(ends);
   const absl::Status stored = co_await offsets_.Store(ends);
+  commits_.Observe(offsets_.groups(), executor_.clock().Now());
   const auto acls = co_await SyncAcls(ends, offsets_.groups());
   const auto settings = co_await SyncGroupSettings(ends, offsets_.groups());
   if (topics.ok()) {

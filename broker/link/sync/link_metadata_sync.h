@@ -13,6 +13,7 @@
 #include "absl/status/statusor.h"
 #include "broker/link/source/failure_tracker.h"
 #include "broker/link/source/source_client.h"
+#include "broker/link/sync/commit_watch.h"
 #include "broker/link/sync/cut_sync.h"
 #include "broker/link/sync/destination_cluster.h"
 #include "broker/link/sync/offset_sync.h"
@@ -38,6 +39,7 @@ class LinkMetadataSync {
       : link_(link), open_(std::move(open)), local_(local), executor_(executor), running_(Run()) {}
 
   v1::LinkSyncReport Report() const;
+  const CommitWatch& commits() const { return commits_; }
 
  private:
   Future<bool> Run();
@@ -54,6 +56,7 @@ class LinkMetadataSync {
   FailureTracker retries_;
   std::optional<MonotonicTime> succeeded_at_;
   CutSync offsets_{executor_.clock()};
+  CommitWatch commits_;
   bool is_finished_ = false;
   std::vector<std::string> omissions_;
   std::vector<std::string> unwatched_;

@@ -62,6 +62,13 @@ class DestinationFixture : public testing::Test, public DestinationCluster {
   Future<MirrorReports> DescribeCopies(uint64_t, LogStarts) override {
     co_return MirrorReports{{{metadata_testing::TopicNumber(1), PartitionIndex(0)}, report_}};
   }
+  Future<absl::StatusOr<v1::FindQuietTimesResponse>> FindQuietTimes(
+      v1::FindQuietTimesRequest request) override {
+    if (!group_quiet_ms_.ok()) co_return group_quiet_ms_.status();
+    v1::FindQuietTimesResponse response;
+    response.mutable_quiet_ms()->Resize(request.groups_size(), *group_quiet_ms_);
+    co_return response;
+  }
   Future<absl::StatusOr<v1::CopyOffsetsResponse>> CopyOffsets(
       v1::CopyOffsetsRequest request) override {
     v1::CopyOffsetsResponse response;
@@ -94,6 +101,8 @@ class DestinationFixture : public testing::Test, public DestinationCluster {
   std::map<std::string, int64_t> offsets_;
   // The metadata of the offset that was stored last.
   std::string metadata_;
+  // For how many milliseconds no group has committed at the source.
+  absl::StatusOr<int64_t> group_quiet_ms_ = 0;
   // True if clients have committed the offsets here.
   bool has_moved_ = false;
 };

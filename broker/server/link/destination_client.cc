@@ -76,6 +76,17 @@ Future<link::MirrorReports> DestinationClient::DescribeCopies(uint64_t link,
   co_return reports;
 }
 
+Future<absl::StatusOr<v1::FindQuietTimesResponse>> DestinationClient::FindQuietTimes(
+    v1::FindQuietTimesRequest request) {
+  // The active broker with the lowest id copies the offsets.
+  const std::vector<std::string> endpoints = ActiveEndpoints();
+  if (endpoints.empty()) co_return MakeError(v1::NOT_READY, "this cluster has no active broker");
+  CO_ASSIGN_OR_RETURN(auto response,
+                      co_await Call(endpoints.front(), peer_methods::kFindQuietTimes, request));
+  if (response.quiet_ms_size() == request.groups_size()) co_return response;
+  co_return MakeError(v1::UNKNOWN_SERVER_ERROR, "the broker's answer lacks a group");
+}
+
 Future<absl::StatusOr<v1::CopyOffsetsResponse>> DestinationClient::CopyOffsets(
     v1::CopyOffsetsRequest request) {
   // An older coordinator would take the offsets for those of a consumer group.

@@ -38,6 +38,8 @@ class DestinationClient : public link::DestinationCluster {
   const MetadataImage& image() const override { return peers_.image(); }
   Future<absl::StatusOr<v1::UpdateLinkResponse>> Update(v1::UpdateLinkRequest request) override;
   Future<link::MirrorReports> DescribeCopies(uint64_t link, link::LogStarts released) override;
+  Future<absl::StatusOr<v1::FindQuietTimesResponse>> FindQuietTimes(
+      v1::FindQuietTimesRequest request) override;
   Future<absl::StatusOr<v1::CopyOffsetsResponse>> CopyOffsets(
       v1::CopyOffsetsRequest request) override;
   Future<absl::StatusOr<link::LocalGroups>> ListGroups(std::set<TopicId> topics) override;

@@ -80,6 +80,17 @@ void LinkService::AddMethods(MethodTable& table) {
         *response.mutable_login() = *login;
         respond(std::move(response));
       });
+  table.Unary(
+      peer_methods::kFindQuietTimes, executor_,
+      [this](const v1::FindQuietTimesRequest& request, const RequestContext&,
+             Responder<v1::FindQuietTimesResponse> respond) {
+        if (absl::Status ours = peers_.CheckCluster(request.cluster_id()); !ours.ok())
+          return respond(ours);
+        const auto sync = syncs_.find(request.link_id());
+        if (sync == syncs_.end())
+          return respond(MakeError(v1::NOT_READY, "no broker copies the link's offsets yet"));
+        respond(sync->second.commits().Answer(request, executor_.clock().Now()));
+      });
 }
 
 void LinkService::OnMetadata(const MetadataImage& image) {

@@ -452,6 +452,7 @@ class Operations : public Scenario {
     TryRefusal(link_methods::kDeleteLink, v1::DeleteLinkRequest());
     TryMethodOfBrokers(peer_methods::kGetLinkLogin);
     TryMethodOfBrokers(peer_methods::kDescribeCopies);
+    TryMethodOfBrokers(peer_methods::kFindQuietTimes);
     TryMethodOfBrokers(peer_methods::kCompareCopy);
     TryMethodOfBrokers(peer_methods::kCopyOffsets);
   }

@@ -37,13 +37,14 @@ absl::StatusOr<Response> AttemptUntilDone(
   AdminSession session(context.session.access(), Duration::Seconds(Globals().timeout_seconds));
   // The broker finishes an attempt even without this command, so the command waits for its outcome.
   const StopSignal stop;
+  const int64_t quiet_ms = int64_t{1000} * context.options.quiet_seconds;
+  request.set_group_quiet_ms(quiet_ms);
   std::string shown;
   for (MonotonicTime next_output = clock.Now();;) {
     ASSIGN_OR_RETURN(Response response, session.Call(method, request));
     if (response.obstacles().empty()) return response;
     if constexpr (requires { request.quiet_ms(); }) {
-      if (response.has_seen_writes())
-        request.set_quiet_ms(int64_t{1000} * context.options.quiet_seconds);
+      if (response.has_seen_writes()) request.set_quiet_ms(quiet_ms);
     }
     const bool is_last = clock.Now() >= deadline;
     const std::string text = ListText("conclave: waiting, because:", response.obstacles());

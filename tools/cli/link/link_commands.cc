@@ -140,6 +140,9 @@ void AddCutOverCommands(LinkCommandGroup& commands, LinkOptions& options) {
       "move-group", MoveLinkGroups,
       "Wait until groups have stopped at the source, and copy their final offsets");
   move.AddOption("groups", options.groups, "Names of groups")->Required()->Check(GroupName());
+  move.AddOption("--quiet-seconds", options.quiet_seconds,
+                 "If a group commits without members, its offsets at the source must stay the same "
+                 "for so long (default: 15)");
   move.Footer(kWaiting);
 
   Command& promote = commands.AddWithTopics(
@@ -154,7 +157,8 @@ void AddCutOverCommands(LinkCommandGroup& commands, LinkOptions& options) {
                   "in the bucket, or Flink cannot repeat its last commit");
   promote.AddOption("--quiet-seconds", options.quiet_seconds,
                     "If the command has seen a producer, the source must then get no record for so "
-                    "long (default: 15)");
+                    "long. A group with unread records that commits without members must keep its "
+                    "offsets for so long, too (default: 15)");
   promote.AddFlag("--force", options.forces,
                   "Do not ask the source, because it is lost. The copy may lack its last records");
   for (const char* name : {"--ignore-group", "--quiet-seconds", "--accept-repeats"})
