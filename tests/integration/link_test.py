@@ -156,6 +156,8 @@ class PlainLinkTest(LinkCase):
         wait_until(lambda: 'has no topic "foreign"' in self.new.cli("link", "status", "tasks").stdout,
                    "the link refuses the topic")
         self.refused(self.new, "would discard failed jobs", "link", "promote", "tasks", "--timeout", 1, code=3)
+        self.new.must("offsets", "set", "crew", "tasks", "--to", 3)
+        self.refused(self.new, "would discard failed jobs", "link", "promote", "tasks", "--timeout", 1, code=3)
 
     def test_a_redrive_on_the_copy_changes_nothing(self):
         self.old.must("queue", "create", "mail", "--partitions", 1)
@@ -171,6 +173,10 @@ class PlainLinkTest(LinkCase):
 
         wait_until(is_refused, "the redrive is refused")
         self.assertNotIn("mail.redrive", self.new.must("group", "list"))
+        for topic in "mail", "mail-dead":
+            self.refused(self.new, "move only together", "link", "promote", "mail", topic, "--timeout", 1, code=3)
+        self.new.must("link", "promote", "mail", "mail", "--force", "--yes")
+        self.refused(self.new, "could lose the jobs", "queue", "redrive", "mail")
 
     def test_the_link_names_each_topic_of_the_source_that_it_leaves_behind(self):
         self.link("reused", "--partitions", 1)

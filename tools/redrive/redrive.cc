@@ -30,17 +30,23 @@ HandledOffsets WithRange(HandledOffsets handled, RangeReader::Bounds range,
 }
 
 // After a commit here, the link would never copy the progress of the source's redrives again.
-absl::Status CheckIsNoCopy(AdminSession& admin, const std::string& topic) {
-  v1::DescribeTopicsRequest request;
-  request.add_names(topic);
-  const auto described = admin.Call(&client::AdminClient::DescribeTopics, request);
-  // A redrive must also work while the controllers are unavailable.
-  if (!described.ok() || described->topics().empty() ||
-      !described->topics(0).has_source_cluster_id())
-    return absl::OkStatus();
-  return MakeError(v1::POLICY_VIOLATION, "topic ", Printable(topic),
-                   " is a read-only copy that a link fills. Run the redrive at the source, or "
-                   "first run 'conclave link promote'");
+absl::Status CheckIsNoCopy(AdminSession& admin, const Redrive::Options& options) {
+  const auto is_copy = [&](const std::string& topic) {
+    v1::DescribeTopicsRequest request;
+    request.add_names(topic);
+    const auto described = admin.Call(&client::AdminClient::DescribeTopics, request);
+    // A redrive must also work while the controllers are unavailable.
+    return described.ok() && !described->topics().empty() &&
+           described->topics(0).has_source_cluster_id();
+  };
+  if (!is_copy(options.topic)) return absl::OkStatus();
+  return MakeError(
+      v1::POLICY_VIOLATION, "topic ", Printable(options.topic),
+      " is a read-only copy that a link fills. ",
+      std::ranges::all_of(options.destinations, is_copy)
+          ? "Run the redrive at the source, or first run 'conclave link promote'"
+          : "First run 'conclave link promote' for it. A redrive in the source cluster could lose "
+            "the jobs, because no link would copy them to this cluster");
 }
 
 }  // namespace
@@ -64,7 +70,7 @@ absl::Status Redrive::Run() {
   ASSIGN_OR_RETURN(const auto progress, admin_.DescribeShareOffsets(options_.group));
   RETURN_IF_ERROR(policy_.SetProgress(progress));
   RETURN_IF_ERROR(letters_.Open(options_.topic));
-  if (!options_.dry_run) RETURN_IF_ERROR(CheckIsNoCopy(admin_, options_.topic));
+  if (!options_.dry_run) RETURN_IF_ERROR(CheckIsNoCopy(admin_, options_));
   std::set<std::string> unknown(options_.ids.begin(), options_.ids.end());
   RETURN_IF_ERROR(
       letters_.Scan([&](const client::TopicPartition& partition, RangeReader::Bounds range,

@@ -4,8 +4,11 @@
 #include <cstdint>
 #include <set>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "broker/link/source/source_commits.h"
 #include "broker/link/source/source_groups.h"
 #include "broker/link/source/source_metadata.h"
@@ -51,6 +54,7 @@ Future<absl::StatusOr<v1::PromoteLinkResponse>> MirrorPromotion::Promote(
         "the last transactions may be incomplete");
     for (const auto& [name, topic] : topics_)
       found_.warnings.push_back(DescribePossibleLoss(name, topic, copies_));
+    WarnOfEarlierPromotions();
   } else if (!is_done) {
     co_await FindObstacles(request);
   }
@@ -97,7 +101,11 @@ Future<absl::StatusOr<v1::MoveLinkGroupsResponse>> MirrorPromotion::MoveGroups(
     // The link does not change the ACLs of a group after it has moved.
     const absl::Status synced = co_await SyncAclsAndGroupSettings();
     if (!synced.ok()) found_.obstacles.emplace_back(synced.message());
-    for (const std::string& group : request.groups()) CheckDeadLetters(group);
+    for (const auto& [name, queue] : co_await ReadQueues()) {
+      if (std::ranges::count(request.groups(), name) > 0)
+        CheckQueueMove(local_.image(), queue, found_);
+    }
+    co_await WarnOfLateWrites();
   }
   v1::MoveLinkGroupsResponse response;
   found_.AddTo(response);
@@ -171,6 +179,34 @@ Future<bool> MirrorPromotion::WarnOfUnselectedGroups() {
           "here; set its offsets with 'conclave offsets set' before you start it"));
   }
   co_return true;
+}
+
+Future<bool> MirrorPromotion::WarnOfLateWrites() {
+  LinkedTopics topics = LinkedTopicsOf(local_.image(), link_.id());
+  std::erase_if(topics, [this](const auto& entry) {
+    return !entry.second.record.is_promoted() ||
+           !(*source_)->metadata()->topics.contains(entry.first);
+  });
+  if (topics.empty()) co_return true;
+  for (const auto& topic : co_await ReadSourceEnds(**source_, topics)) {
+    if (FindUncopiedEnd(topics, {}, {topic}).empty()) continue;
+    found_.warnings.push_back(absl::StrCat(
+        "topic ", topic.first,
+        " was promoted earlier, and may lack records that the source has got since. Groups do not "
+        "repeat the work that has written them. 'conclave cluster health' lists such records"));
+  }
+  co_return true;
+}
+
+void MirrorPromotion::WarnOfEarlierPromotions() {
+  constexpr int kMaxNamedTopics = 100;
+  const auto& names = link_.promoted_topics();
+  if (names.empty()) return;
+  found_.warnings.push_back(absl::StrCat(
+      "the consistent cut does not cover the topics that were promoted earlier. If the source has "
+      "written results, jobs or dead letters to them since, groups skip that work: ",
+      absl::StrJoin(names.begin(), names.begin() + std::min(names.size(), kMaxNamedTopics), ", "),
+      names.size() > kMaxNamedTopics ? ", and more" : ""));
 }
 
 Future<bool> MirrorPromotion::WarnOfLocalGroups() {
@@ -302,8 +338,10 @@ Future<bool> MirrorPromotion::FindObstacles(const v1::PromoteLinkRequest& reques
   const absl::Status synced = co_await SyncTheRest(request.topics().empty());
   if (!synced.ok()) found_.obstacles.emplace_back(synced.message());
   CheckGroups(request);
+  co_await CheckQueues(request);
   co_await CheckTopics({}, found_);
   if (!found_.obstacles.empty()) co_return co_await NameOpenTransactions();
+  co_await WarnOfLateWrites();
   co_await WarnOfLocalGroups();
   if (!link_.settings().groups().empty()) co_await WarnOfUnselectedGroups();
   co_await WarnOfUncopiedSettings();
@@ -371,18 +409,26 @@ void MirrorPromotion::CheckGroups(const v1::PromoteLinkRequest& request) {
                                              " may skip or repeat records. Check it with 'conclave "
                                              "group describe' before you start its workers"));
   }
-  for (const std::string& name : groups) {
-    CheckGroup(name, request.accepts_repeats());
-    CheckDeadLetters(name);
-  }
+  for (const std::string& name : groups) CheckGroup(name, request.accepts_repeats());
 }
 
-void MirrorPromotion::CheckDeadLetters(const std::string& group) {
-  if (!group_omissions_.discarding.contains(group)) return;
-  found_.obstacles.push_back(absl::StrCat(
-      "group ", SourceText(group),
-      " would discard failed jobs, because its topic for dead letters is not set here. 'conclave "
-      "link describe' shows why. Remove that cause, or use 'conclave config set --group'"));
+Future<SourceQueues> MirrorPromotion::ReadQueues() {
+  auto queues = co_await ReadSourceQueues(Ends());
+  if (queues.ok()) co_return *std::move(queues);
+  found_.obstacles.push_back(
+      absl::StrCat("it is unknown whether queues would keep their failed jobs here: ",
+                   queues.status().message()));
+  co_return SourceQueues();
+}
+
+Future<bool> MirrorPromotion::CheckQueues(const v1::PromoteLinkRequest& request) {
+  std::set<std::string> promoted;
+  for (const auto& [name, topic] : topics_) promoted.insert(name);
+  for (const auto& [name, queue] : co_await ReadQueues()) {
+    const bool is_ignored = std::ranges::count(request.ignored_groups(), name) > 0;
+    CheckQueuePromotion(local_.image(), link_, queue, promoted, is_ignored, found_);
+  }
+  co_return true;
 }
 
 Future<bool> MirrorPromotion::CheckTopics(LogStarts released, PromotionObstacles& found) {
@@ -417,9 +463,8 @@ Future<absl::Status> MirrorPromotion::SyncTheRest(bool promotes_all) {
 Future<absl::Status> MirrorPromotion::SyncAclsAndGroupSettings() {
   CO_ASSIGN_OR_RETURN(const auto acls, co_await SyncAcls(Ends(), after_.groups));
   found_.warnings.insert(found_.warnings.end(), acls.begin(), acls.end());
-  CO_ASSIGN_OR_RETURN(group_omissions_, co_await SyncGroupSettings(Ends(), after_.groups));
-  found_.warnings.insert(found_.warnings.end(), group_omissions_.texts.begin(),
-                         group_omissions_.texts.end());
+  CO_ASSIGN_OR_RETURN(const auto settings, co_await SyncGroupSettings(Ends(), after_.groups));
+  found_.warnings.insert(found_.warnings.end(), settings.begin(), settings.end());
   co_return absl::OkStatus();
 }
 

@@ -12,10 +12,10 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/link/promotion/promotion_obstacles.h"
+#include "broker/link/promotion/source_queues.h"
 #include "broker/link/source/source_client.h"
 #include "broker/link/source/source_groups.h"
 #include "broker/link/sync/destination_cluster.h"
-#include "broker/link/sync/group_settings_sync.h"
 #include "broker/link/sync/offset_sync.h"
 #include "broker/link/sync/source_ends.h"
 #include "broker/link/sync/topic_sync.h"
@@ -80,12 +80,17 @@ class MirrorPromotion {
   bool HasStopped(const std::string& name, const SourceGroup& group) const;
   void CheckGroups(const v1::PromoteLinkRequest& request);
   void CheckGroup(const std::string& name, bool accepts_repeats);
-  // Adds an obstacle if the group's topic for dead letters is not set in this cluster. Call it
-  // after SyncAclsAndGroupSettings().
-  void CheckDeadLetters(const std::string& group);
+  // Returns the queues of the source; adds an obstacle if the source does not list them.
+  Future<SourceQueues> ReadQueues();
+  // Call it after SyncAclsAndGroupSettings().
+  Future<bool> CheckQueues(const v1::PromoteLinkRequest& request);
   void CheckNewTopics(const TopicOmissions& omissions);
   Future<absl::Status> CheckOffsetsInOtherTopics(const v1::MoveLinkGroupsRequest& request,
                                                  const TopicOmissions& omissions);
+  // The link copies the progress of groups even if their results go to a promoted topic at the
+  // source.
+  Future<bool> WarnOfLateWrites();
+  void WarnOfEarlierPromotions();
   Future<bool> WarnOfLocalGroups();
   Future<bool> WarnOfUnselectedGroups();
   Future<bool> WarnOfUncopiedSettings();
@@ -108,7 +113,6 @@ class MirrorPromotion {
   // True if the mirrors had reached the ends of the last observation.
   bool are_topics_copied_ = false;
   std::vector<uint64_t> commits_;
-  GroupOmissions group_omissions_;
   PromotionObstacles found_;
 };
 

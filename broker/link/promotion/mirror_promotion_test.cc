@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 
 #include "broker/link/testing/destination_fixture.h"
 #include "broker/link/testing/memory_source.h"
@@ -28,13 +29,40 @@ class MirrorPromotionTest : public DestinationFixture {
                    const Request& request) {
     absl::StatusOr<std::unique_ptr<SourceClient>> client = source_.NewClient();
     if (!has_login_) client = MakeError(v1::NOT_READY, "no login");
-    MirrorPromotion promotion(MemorySource::Link(), std::move(client), *this, source_.executor);
+    MirrorPromotion promotion(link_, std::move(client), *this, source_.executor);
     auto response = (promotion.*method)(request);
     while (!response.is_ready()) CHECK(source_.scheduler.RunOne());
     return response.Take().value();
   }
   v1::PromoteLinkResponse Promote() { return Attempt(&MirrorPromotion::Promote, request_); }
 
+  // Adds a topic to the source, and its complete copy to this cluster.
+  void AddCopy(int number, const std::string& name, bool is_promoted = false) {
+    using namespace metadata_testing;
+    source_.topics.push_back(name);
+    BatchOf batch;
+    batch.Topic(TopicNumber(number), name).Whole(TopicNumber(number), 0, PartitionOn({1}));
+    v1::LinkedTopicRecord& topic = *batch.Add().mutable_linked_topic();
+    topic.set_topic_id(TopicNumber(number).ToBytes());
+    topic.set_link_id(link_.id());
+    if (is_promoted) {
+      topic.set_is_promoted(true);
+      topic.add_promoted_ends(3);
+      link_.add_promoted_topics(name);
+    }
+    Replay(batch);
+  }
+  void SetDeadLetterTopicHere(const std::string& group, const std::string& topic) {
+    metadata_testing::BatchOf batch;
+    auto& record = *batch.Add().mutable_config();
+    record.set_resource(v1::CONFIG_RESOURCE_GROUP);
+    record.set_resource_name(group);
+    record.set_key("errors.deadletterqueue.topic.name");
+    record.set_value(topic);
+    Replay(batch);
+  }
+
+  v1::LinkRecord link_ = MemorySource::Link();
   bool has_login_ = true;
   v1::PromoteLinkRequest request_;
 };
@@ -148,6 +176,67 @@ TEST_F(MirrorPromotionTest, WaitsUntilTheBucketHasTheDeletionsOfTheSource) {
   EXPECT_FALSE(promoted_);
   report_.set_copied_start(2);
   EXPECT_THAT(Promote().obstacles(), testing::IsEmpty());
+}
+
+TEST_F(MirrorPromotionTest, AQueueAndItsDeadLettersMoveOnlyTogether) {
+  AddCopy(2, "dead");
+  AddCopy(3, "other");
+  source_.queues["q"] = "dead";
+  SetDeadLetterTopicHere("q", "dead");
+  request_.add_topics("dead");
+  EXPECT_THAT(Promote().obstacles(), Contains(testing::EndsWith("topics to the command: t")));
+  request_.set_topics(0, "t");
+  EXPECT_THAT(Promote().obstacles(), Contains(testing::EndsWith("topics to the command: dead")));
+  request_.add_ignored_groups("q");
+  EXPECT_THAT(Promote().obstacles(), Contains(HasSubstr("move only together")));
+  v1::MoveLinkGroupsRequest move;
+  move.add_groups("q");
+  EXPECT_THAT(Attempt(&MirrorPromotion::MoveGroups, move).obstacles(),
+              Contains(HasSubstr("cannot write its dead letters here")));
+  EXPECT_FALSE(promoted_);
+  request_.clear_ignored_groups();
+  request_.set_topics(0, "other");
+  EXPECT_THAT(Promote().obstacles(), testing::IsEmpty());
+  request_.set_topics(0, "t");
+  request_.add_topics("dead");
+  EXPECT_THAT(Promote().obstacles(), testing::IsEmpty());
+}
+
+TEST_F(MirrorPromotionTest, NeitherATrialNorIgnoringLetsAQueueDiscardJobs) {
+  const auto discards = Contains(HasSubstr("would discard failed jobs"));
+  source_.queues["q"] = "dead";
+  EXPECT_THAT(Promote().obstacles(), discards);
+  has_moved_ = true;
+  EXPECT_THAT(Promote().obstacles(), discards);
+  // These texts also go to the status of the link, and to the health of the cluster.
+  EXPECT_THAT(Promote().warnings(), discards);
+  request_.add_ignored_groups("q");
+  EXPECT_THAT(Promote().obstacles(), discards);
+  EXPECT_FALSE(promoted_);
+  SetDeadLetterTopicHere("q", "own");
+  EXPECT_THAT(Promote().warnings(), Contains(HasSubstr("no link copies topic dead")));
+  EXPECT_TRUE(promoted_);
+}
+
+TEST_F(MirrorPromotionTest, AQueueWithUnreadableSettingsBlocksUnlessItIsIgnored) {
+  const auto is_unknown = Contains(HasSubstr("unknown whether share group q would keep"));
+  source_.queues["q"] = std::nullopt;
+  EXPECT_THAT(Promote().obstacles(), is_unknown);
+  EXPECT_FALSE(promoted_);
+  request_.add_ignored_groups("q");
+  EXPECT_THAT(Promote().warnings(), is_unknown);
+  EXPECT_TRUE(promoted_);
+}
+
+TEST_F(MirrorPromotionTest, NamesAnEarlierPromotedTopicThatMayLackResults) {
+  const auto names_it = Contains(HasSubstr("topic results was promoted earlier"));
+  AddCopy(2, "results", /*is_promoted=*/true);
+  EXPECT_THAT(Promote().warnings(), testing::Not(names_it));
+  source_.values += "d";
+  report_.set_copied_end(4);
+  EXPECT_THAT(Promote().warnings(), names_it);
+  request_.set_force(true);
+  EXPECT_THAT(Promote().warnings(), Contains(HasSubstr("groups skip that work: results")));
 }
 
 }  // namespace

@@ -107,6 +107,7 @@ Future<absl::StatusOr<SourceGroups>> ReadGroups(SourceClient& source, GroupQuery
     CO_RETURN_IF_ERROR(SourceError(list.error_code, "list the groups", "Describe on the cluster"));
     for (const auto& listed : list.groups) {
       if (!IsValidUtf8(listed.group_id) || !query.selects_group(listed.group_id)) continue;
+      if (query.selects_only_share_groups && listed.protocol_type != "share") continue;
       bytes += listed.group_id.size();
       if (groups.size() >= kMaxSourceGroups || bytes > kMaxOffsetBytes)
         co_return MakeError(v1::INVALID_CONFIG,

@@ -57,6 +57,7 @@ struct GroupQuery {
   // If this is true, a group gets an error while a transaction may still change its offsets
   // (KIP-447).
   bool requires_stable = false;
+  bool selects_only_share_groups = false;
 };
 
 // Returns the selected groups that the link may describe, by their names. Returns an error if the

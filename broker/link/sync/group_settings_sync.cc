@@ -22,8 +22,10 @@
 namespace conclave::link {
 namespace {
 
-void PlanGroupSettings(const std::string& name, const SourceSettings& source, const ConfigMap& here,
-                       v1::UpdateLinkRequest& request, std::vector<std::string>& omissions) {
+// Adds the missing settings to `request`. Returns the differences that the link cannot remove.
+std::vector<std::string> PlanGroupSettings(const std::string& name, const SourceSettings& source,
+                                           const ConfigMap& here, v1::UpdateLinkRequest& request) {
+  std::vector<std::string> omissions;
   const std::string named = absl::StrCat("group ", SourceText(name), ": ");
   v1::UpdateLinkRequest::Group group;
   group.set_name(name);
@@ -47,17 +49,19 @@ void PlanGroupSettings(const std::string& name, const SourceSettings& source, co
     group.mutable_configs()->erase(kDeadLetterTopic);
   }
   if (!group.configs().empty()) *request.add_groups() = std::move(group);
+  return omissions;
 }
 
 Future<absl::Status> SyncSomeGroups(const LinkClusters& ends, const MirroredGroups& groups,
-                                    std::vector<std::string> names, GroupOmissions& omissions) {
+                                    std::vector<std::string> names,
+                                    std::vector<std::string>& omissions) {
   const auto omit = [&](const v1::UpdateLinkRequest::Group& group, const auto& why) {
-    const bool discards =
-        group.configs().contains(kDeadLetterTopic) &&
-        !group.configs().at(kDeadLetterTopic).empty() &&
-        !ends.local.image().ConfigsOfGroup(group.name()).contains(kDeadLetterTopic);
-    if (discards) omissions.discarding.insert(group.name());
-    omissions.texts.push_back(
+    const bool discards = group.configs().contains(kDeadLetterTopic) &&
+                          !group.configs().at(kDeadLetterTopic).empty() &&
+                          ResolveShareGroupConfig(ends.local.image().ConfigsOfGroup(group.name()))
+                              .dead_letter_topic.empty();
+    if (!discards && groups.at(group.name()).HasMoved()) return;
+    omissions.push_back(
         absl::StrCat(discards ? "the topic for dead letters of group " : "some settings of group ",
                      SourceText(group.name()),
                      discards ? " is not set here, so the group would discard failed jobs: "
@@ -69,19 +73,25 @@ Future<absl::Status> SyncSomeGroups(const LinkClusters& ends, const MirroredGrou
   v1::UpdateLinkRequest request;
   request.set_link_id(ends.link.id());
   for (const auto& [name, read] : all) {
-    if (read.ok())
-      PlanGroupSettings(name, *read, ends.local.image().ConfigsOfGroup(name), request,
-                        omissions.texts);
-    if (!read.ok())
-      omissions.texts.push_back(absl::StrCat("some settings of group ", SourceText(name),
-                                             " are not copied: ", read.status().message()));
+    if (!read.ok()) {
+      omissions.push_back(absl::StrCat("some settings of group ", SourceText(name),
+                                       " are not copied: ", read.status().message()));
+      continue;
+    }
+    const std::vector<std::string> differences =
+        PlanGroupSettings(name, *read, ends.local.image().ConfigsOfGroup(name), request);
+    if (!groups.at(name).HasMoved())
+      omissions.insert(omissions.end(), differences.begin(), differences.end());
   }
   if (request.groups().empty()) co_return absl::OkStatus();
   const AclScope scope = co_await AclScope::Find(ends, groups);
   for (const auto& group : std::exchange(*request.mutable_groups(), {})) {
     if (ends.local.image().feature_level() < kCutLevel) {
       omit(group, "run 'conclave cluster upgrade'");
-    } else if (!groups.contains(group.name()) || groups.at(group.name()).has_other_topics) {
+    } else if (groups.at(group.name()).HasMoved()) {
+      omit(group,
+           "it has been used in this cluster. If that was a trial, run 'conclave group delete'");
+    } else if (groups.at(group.name()).has_other_topics) {
       // Otherwise the source could change any group here by committing an offset under its name.
       omit(group, "it has other offsets here than those that the link copies");
     } else if (scope.groups_with_own_acls.contains(group.name())) {
@@ -103,14 +113,14 @@ Future<absl::Status> SyncSomeGroups(const LinkClusters& ends, const MirroredGrou
 
 }  // namespace
 
-Future<absl::StatusOr<GroupOmissions>> SyncGroupSettings(const LinkClusters& ends,
-                                                         const MirroredGroups& groups) {
+Future<absl::StatusOr<std::vector<std::string>>> SyncGroupSettings(const LinkClusters& ends,
+                                                                   const MirroredGroups& groups) {
   constexpr size_t kSettingsAtOnce = 100;
-  GroupOmissions omissions;
+  std::vector<std::string> omissions;
   std::vector<std::string> names;
   for (const auto& [name, group] : groups) {
     if (group.error.ok() && group.can_have_settings && !group.positions.empty() &&
-        !group.HasMoved())
+        (group.is_share_group || !group.HasMoved()))
       names.push_back(name);
     if (names.size() == kSettingsAtOnce)
       CO_RETURN_IF_ERROR(

@@ -145,8 +145,7 @@ Future<absl::Status> LinkMetadataSync::CopyAll(const LinkClusters& ends) {
       omissions_.push_back(absl::StrCat("topic ", name, " does not follow the source: ", why));
     omissions_.insert(omissions_.end(), topics->settings.begin(), topics->settings.end());
     if (acls.ok()) omissions_.insert(omissions_.end(), acls->begin(), acls->end());
-    if (settings.ok())
-      omissions_.insert(omissions_.end(), settings->texts.begin(), settings->texts.end());
+    if (settings.ok()) omissions_.insert(omissions_.end(), settings->begin(), settings->end());
   }
   for (const absl::Status& step : {topics.status(), read, acls.status(), settings.status(), stored})
     CO_RETURN_IF_ERROR(step);

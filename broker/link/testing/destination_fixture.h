@@ -56,11 +56,15 @@ class DestinationFixture : public testing::Test, public DestinationCluster {
   Future<absl::StatusOr<v1::UpdateLinkResponse>> Update(v1::UpdateLinkRequest request) override {
     if (request.has_promotion()) promoted_ = request.promotion();
     v1::UpdateLinkResponse response;
-    while (response.results_size() < request.topics_size()) response.add_results();
+    while (response.results_size() < request.topics_size() + request.groups_size())
+      response.add_results();
     co_return response;
   }
-  Future<MirrorReports> DescribeCopies(uint64_t, LogStarts) override {
-    co_return MirrorReports{{{metadata_testing::TopicNumber(1), PartitionIndex(0)}, report_}};
+  Future<MirrorReports> DescribeCopies(uint64_t link, LogStarts) override {
+    MirrorReports reports;
+    for (const TopicId id : image_.links().TopicsOf(link))
+      reports[{id, PartitionIndex(0)}] = report_;
+    co_return reports;
   }
   Future<absl::StatusOr<v1::FindQuietTimesResponse>> FindQuietTimes(
       v1::FindQuietTimesRequest request) override {

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,7 @@
 #include "common/data/kafka/frame.h"
 #include "common/data/kafka/messages/api_versions.h"
 #include "common/data/kafka/messages/describe_configs.h"
+#include "common/data/kafka/messages/describe_share_group_offsets.h"
 #include "common/data/kafka/messages/describe_transactions.h"
 #include "common/data/kafka/messages/fetch.h"
 #include "common/data/kafka/messages/list_groups.h"
@@ -72,6 +74,9 @@ class MemorySource : public SourceNetwork {
   // The offset that each group has committed in the first topic.
   std::map<std::string, int64_t> groups;
   std::string metadata_of_commits;
+  // The share groups, which have finished the first topic, with their topics for dead letters.
+  // nullopt: the link may not read the group's settings.
+  std::map<std::string, std::optional<std::string>> queues;
   // The state of each transactional id. All of them have producer 7 with epoch 1.
   std::map<std::string, std::string> transactions;
 
@@ -109,12 +114,15 @@ class MemorySource : public SourceNetwork {
                 serve(kafka::DescribeConfigsRequest()) || serve(kafka::ListGroupsRequest()) ||
                 serve(kafka::OffsetFetchRequest()) || serve(kafka::OffsetForLeaderEpochRequest()) ||
                 serve(kafka::ListTransactionsRequest()) ||
+                serve(kafka::DescribeShareGroupOffsetsRequest()) ||
                 serve(kafka::DescribeTransactionsRequest()))
         << header.api_key;
     return answer;
   }
   void Answer(const kafka::ApiVersionsRequest&, kafka::ApiVersionsResponse& response) const {
     for (int16_t key = 0; key < 67; ++key) response.api_keys.push_back({key, 0, 12});
+    response.api_keys.push_back(
+        {static_cast<int16_t>(kafka::ApiKey::kDescribeShareGroupOffsets), 0, 1});
   }
   void Answer(const kafka::MetadataRequest&, kafka::MetadataResponse& response) const {
     response.cluster_id = "source";
@@ -151,6 +159,14 @@ class MemorySource : public SourceNetwork {
     for (const auto& each : request.resources) {
       auto& result = response.results.emplace_back();
       result.resource_name = each.resource_name;
+      if (const auto queue = queues.find(each.resource_name); queue != queues.end()) {
+        constexpr int8_t kSetForGroup = 8;
+        if (!queue->second) result.error_code = kafka::ErrorCode::kGroupAuthorizationFailed;
+        result.configs.emplace_back().name = "errors.deadletterqueue.topic.name";
+        result.configs.back().value = queue->second;
+        result.configs.back().config_source = kSetForGroup;
+        continue;
+      }
       for (const auto& [key, value] :
            {std::pair("cleanup.policy", "delete"), std::pair("retention.ms", "-1"),
             std::pair("retention.bytes", "-1")}) {
@@ -164,6 +180,18 @@ class MemorySource : public SourceNetwork {
       response.groups.emplace_back().group_id = name;
       response.groups.back().group_state = "Empty";
     }
+    for (const auto& [name, dead_letter_topic] : queues) {
+      response.groups.emplace_back().group_id = name;
+      response.groups.back().group_state = "Empty";
+      response.groups.back().protocol_type = "share";
+    }
+  }
+  void Answer(const kafka::DescribeShareGroupOffsetsRequest&,
+              kafka::DescribeShareGroupOffsetsResponse& response) const {
+    auto& topic = response.groups.emplace_back().topics.emplace_back();
+    topic.topic_name = topics[0];
+    topic.partitions.emplace_back().start_offset = std::ssize(values);
+    topic.partitions[0].lag = 0;
   }
   void Answer(const kafka::OffsetFetchRequest& request,
               kafka::OffsetFetchResponse& response) const {

@@ -42,6 +42,10 @@ absl::StatusOr<const Topic*> DeadLetterWriter::FindTarget(const Replica& source)
   if (IsCompacted(topic->configs))
     return refuse(
         "is compacted, so it would lose dead letters. Give it the setting cleanup.policy=delete");
+  if (context_.image.links().CopyingLinkOf(topic->id) != 0)
+    return refuse(
+        "is a read-only copy that a link fills. Run the workers at the source, or move the whole "
+        "queue here as docs/migration.md describes");
   if (NeedsApproval()) return refuse("is new. Start a worker that may write to it");
   return topic;
 }
