@@ -140,6 +140,21 @@ TEST_F(LinkChangesTest, ATopicThatIsCopiedAgainStaysInTheBucket) {
   EXPECT_TRUE(image_.FindTopic("t")->own_configs.contains("remote.storage.enable"));
 }
 
+TEST_F(LinkChangesTest, ATopicThatIsCopiedAgainKeepsItsReplicasAndItsOwnSettings) {
+  Apply({metadata_testing::BatchOf()
+             .Register(2)
+             .Fenced(2, image_.position().index.value() + 1, false)
+             .TopicConfig(id_.topic, "unclean.leader.election.enable", "true")
+             .TopicConfig(id_.topic, "segment.bytes", "1000000")
+             .batch()});
+  Apply({metadata_testing::BatchOf().DeleteTopic(id_.topic, "t").batch()});
+  ASSERT_EQ(Follow("t"), v1::NONE);
+  const Topic& copy = *image_.FindTopic("t");
+  EXPECT_EQ(copy.partitions.front().replicas.size(), 1u);
+  EXPECT_TRUE(copy.own_configs.contains("unclean.leader.election.enable"));
+  EXPECT_FALSE(copy.own_configs.contains("segment.bytes"));
+}
+
 TEST_F(LinkChangesTest, TakesNoTopicOverUnasked) {
   EXPECT_EQ(Follow("own"), v1::TOPIC_ALREADY_EXISTS);
   EXPECT_EQ(Follow("__consumer_offsets"), v1::POLICY_VIOLATION);

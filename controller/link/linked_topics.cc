@@ -15,6 +15,7 @@
 #include "common/data/link/followed_settings.h"
 #include "common/data/link/name_filter.h"
 #include "common/data/metadata/acl.h"
+#include "common/data/metadata/partition.h"
 #include "common/data/metadata/topic.h"
 #include "conclave/internal/metadata_records.pb.h"
 #include "conclave/v1/cluster_types.pb.h"
@@ -42,19 +43,26 @@ std::multimap<std::string, v1::Acl> AclsToTakeOver(const MetadataImage& image,
   return acls;
 }
 
-// Returns the own settings for tiered storage of the last deleted topic with this name, if they
-// have switched it on.
-ConfigMap TieringOfDeletedTopic(const MetadataImage& image, const std::string& name) {
-  ConfigMap own;
+// Returns the last deleted topic with this name; nullptr if there is none.
+const Topic* LastDeletedTopic(const MetadataImage& image, const std::string& name) {
+  const Topic* last = nullptr;
   for (const auto& [unix_ms, id] : image.deleted_topics()) {
-    const Topic& topic = *image.FindTopicIncludingDeleted(id);
-    if (topic.deletion->name == name) own = topic.own_configs;
+    const Topic* topic = image.FindTopicIncludingDeleted(id);
+    if (topic->deletion->name == name) last = topic;
   }
-  if (!own.contains(kRemoteStorageEnable) || own.at(kRemoteStorageEnable) != "true") return {};
-  std::erase_if(own, [](const auto& entry) {
-    return entry.first != kRemoteStorageEnable && !entry.first.starts_with("local.retention.");
-  });
-  return own;
+  return last;
+}
+
+// Gives a new copy what a take-over of the deleted topic would have kept: the number of replicas,
+// and the own settings that do not follow the source.
+void InheritFromDeletedTopic(const Topic& deleted, v1::NewTopic& copy) {
+  const Partition& first = deleted.partitions.front();
+  copy.set_replication_factor(static_cast<int32_t>(first.replicas.size() - first.removing.size()));
+  for (const auto& [key, value] : deleted.own_configs) {
+    // No copy may have the setting that deletes its tier.
+    if (!IsFollowedSetting(key) && key != kRemoteDeleteOnDisable)
+      (*copy.mutable_configs())[key] = value;
+  }
 }
 
 // Plans the changes of one request on a copy of the metadata, so that each sees the earlier ones.
@@ -106,23 +114,30 @@ class TopicFollower {
     return record;
   }
 
-  // Operators delete a copy so that the link copies it again. It must not lose its backup then,
-  // unless the controller refuses those settings now.
+  // Operators delete a topic so that the link copies it again. It must not lose its backup or its
+  // durability then.
   absl::Status Create(const Wanted& wanted) {
-    const ConfigMap kept = TieringOfDeletedTopic(image_, wanted.name());
-    if (!kept.empty() && CreateWith(wanted, kept).ok()) return absl::OkStatus();
-    return CreateWith(wanted, {});
-  }
-
-  absl::Status CreateWith(const Wanted& wanted, const ConfigMap& kept) {
-    v1::CreateTopicsRequest request;
-    v1::NewTopic& topic = *request.add_topics();
+    v1::NewTopic topic;
     topic.set_name(wanted.name());
     topic.set_partitions(std::min(wanted.partitions(), kMaxPartitionsPerRequest));
     const ConfigMap own =
         MissingSettings(SettingsOf(wanted), {}, image_.DefaultsOfTopic(wanted.name()));
     topic.mutable_configs()->insert(own.begin(), own.end());
-    topic.mutable_configs()->insert(kept.begin(), kept.end());
+    const Topic* deleted = LastDeletedTopic(image_, wanted.name());
+    if (deleted == nullptr) return CreateAs(topic, wanted);
+    InheritFromDeletedTopic(*deleted, topic);
+    // A cluster that has no bucket any more has no backup to keep.
+    if (!image_.bucket().is_set()) topic.mutable_configs()->erase(kRemoteStorageEnable);
+    const absl::Status created = CreateAs(topic, wanted);
+    if (created.ok()) return created;
+    return MakeError(ErrorCodeOf(created), created.message(),
+                     ". The copy gets the replicas and the settings of the deleted topic with this "
+                     "name. To use the defaults instead, purge that topic");
+  }
+
+  absl::Status CreateAs(const v1::NewTopic& topic, const Wanted& wanted) {
+    v1::CreateTopicsRequest request;
+    *request.add_topics() = topic;
     auto change = CreateTopics(image_, reports_, request, Requester::kUser, random_, now_);
     RETURN_IF_ERROR(StatusFromError(change.response.topics(0).error()));
     // One batch creates the topic and links it, so that no producer can write in between.

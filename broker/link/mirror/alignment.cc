@@ -106,7 +106,8 @@ v1::LinkedPartitionRecord WithRewind(const SourceAndMirror& logs, v1::LinkedPart
       "the copy must go back to offset ", rewind.offset(),
       ", but later records are in the bucket or have expired. Save the records that you need with "
       "'conclave consume', and delete the topic here, without --purge. The link then copies it "
-      "again"));
+      "again. Groups that the source lacks lose their offsets in it, so first note those with "
+      "'conclave group describe'"));
   return record;
 }
 

@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "broker/link/promotion/local_group_risks.h"
 #include "broker/link/source/source_commits.h"
 #include "broker/link/source/source_groups.h"
 #include "broker/link/source/source_metadata.h"
@@ -52,9 +53,11 @@ Future<absl::StatusOr<v1::PromoteLinkResponse>> MirrorPromotion::Promote(
         "groups continue at the last consistent cut, share groups at their oldest unfinished "
         "record there, and "
         "the last transactions may be incomplete");
+    // A response has room only for the first warnings, and those for the topics may be many.
+    WarnOfEarlierPromotions();
+    co_await CheckLocalGroups();
     for (const auto& [name, topic] : topics_)
       found_.warnings.push_back(DescribePossibleLoss(name, topic, copies_));
-    WarnOfEarlierPromotions();
   } else if (!is_done) {
     co_await FindObstacles(request);
   }
@@ -209,26 +212,33 @@ void MirrorPromotion::WarnOfEarlierPromotions() {
       names.size() > kMaxNamedTopics ? ", and more" : ""));
 }
 
-Future<bool> MirrorPromotion::WarnOfLocalGroups() {
-  std::set<TopicId> ids;
-  for (const auto& [name, topic] : topics_) ids.insert(topic.id);
-  const auto groups = co_await local_.ListGroups(ids);
-  if (!groups.ok())
+Future<LocalGroups> MirrorPromotion::CheckLocalGroups() {
+  const auto listed = co_await local_.ListGroups(PresentAndDeletedIds(local_.image(), topics_));
+  if (!listed.ok())
     found_.warnings.push_back(
-        absl::StrCat("it is unknown which groups exist only here: ", groups.status().message()));
-  for (auto& [name, partitions] : groups.value_or(LocalGroups())) {
+        absl::StrCat("the offsets and settings of the groups in this cluster are not checked: ",
+                     listed.status().message()));
+  LocalGroups groups = listed.value_or(LocalGroups());
+  for (std::string& text : DescribeDroppedOffsets(local_.image(), link_, topics_, groups))
+    found_.warnings.push_back(std::move(text));
+  co_return groups;
+}
+
+void MirrorPromotion::WarnOfOffsetsOnlyHere(LocalGroups groups) {
+  for (auto& [name, group] : groups) {
     if (after_.groups.contains(name)) {
       for (const auto& [key, position] : after_.groups.at(name).positions)
-        partitions.erase({topics_.at(key.first).id, PartitionIndex(key.second)});
+        group.partitions.erase({topics_.at(key.first).id, PartitionIndex(key.second)});
     }
-    if (!partitions.empty())
+    if (std::ranges::any_of(group.partitions, [this](const PartitionId& id) {
+          return local_.image().FindTopicById(id.topic) != nullptr;
+        }))
       found_.warnings.push_back(
           absl::StrCat("group ", name,
                        " has some offsets only in this cluster, and continues there. If the source "
                        "has deleted them, or a take-over has set the group's results aside, rewind "
                        "it with 'conclave offsets set' before you start it"));
   }
-  co_return true;
 }
 
 bool MirrorPromotion::HasStopped(const std::string& name, const SourceGroup& group) const {
@@ -342,7 +352,7 @@ Future<bool> MirrorPromotion::FindObstacles(const v1::PromoteLinkRequest& reques
   co_await CheckTopics({}, found_);
   if (!found_.obstacles.empty()) co_return co_await NameOpenTransactions();
   co_await WarnOfLateWrites();
-  co_await WarnOfLocalGroups();
+  WarnOfOffsetsOnlyHere(co_await CheckLocalGroups());
   if (!link_.settings().groups().empty()) co_await WarnOfUnselectedGroups();
   co_await WarnOfUncopiedSettings();
   const absl::Status read = co_await FindCopiedCommits();

@@ -91,7 +91,9 @@ class MirrorPromotion {
   // source.
   Future<bool> WarnOfLateWrites();
   void WarnOfEarlierPromotions();
-  Future<bool> WarnOfLocalGroups();
+  // Warns of groups that have lost their offsets here. Returns the groups that it has checked.
+  Future<LocalGroups> CheckLocalGroups();
+  void WarnOfOffsetsOnlyHere(LocalGroups groups);
   Future<bool> WarnOfUnselectedGroups();
   Future<bool> WarnOfUncopiedSettings();
   void CheckDeletions(bool accepts_repeats);

@@ -239,5 +239,25 @@ TEST_F(MirrorPromotionTest, NamesAnEarlierPromotedTopicThatMayLackResults) {
   EXPECT_THAT(Promote().warnings(), Contains(HasSubstr("groups skip that work: results")));
 }
 
+TEST_F(MirrorPromotionTest, NamesAGroupThatHasLostItsOffsetsWithADeletedTopic) {
+  using namespace metadata_testing;
+  const TopicId old = TopicNumber(9);
+  Replay(BatchOf().Topic(old, "u").Whole(old, 0, PartitionOn({1})));
+  Replay(BatchOf().DeleteTopic(old, "u"));
+  AddCopy(2, "u");
+  link_.add_topics_to_take_over(old.ToBytes());
+  local_groups_["audit"].partitions = {{old, PartitionIndex(0)}};
+  local_groups_["copied"].partitions = {{old, PartitionIndex(0)},
+                                        {TopicNumber(2), PartitionIndex(0)}};
+  for (const bool is_forced : {false, true}) {
+    request_.set_force(is_forced);
+    const auto warnings = Promote().warnings();
+    EXPECT_THAT(warnings, Contains(HasSubstr("group audit has lost its offsets in u,")));
+    EXPECT_THAT(warnings, testing::Not(Contains(HasSubstr("group copied has lost"))));
+  }
+  Replay(BatchOf().RemoveTopic(old));
+  EXPECT_THAT(Promote().warnings(), Contains(HasSubstr("was deleted and purged here")));
+}
+
 }  // namespace
 }  // namespace conclave::link

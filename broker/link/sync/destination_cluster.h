@@ -21,8 +21,12 @@ namespace conclave::link {
 
 using MirrorReports = std::map<PartitionId, v1::CopyReport>;
 using LogStarts = std::map<PartitionId, Offset>;
-// The partitions in which each group has offsets.
-using LocalGroups = std::map<std::string, std::set<PartitionId>>;
+
+struct LocalGroup {
+  // The partitions in which the group has offsets.
+  std::set<PartitionId> partitions;
+};
+using LocalGroups = std::map<std::string, LocalGroup>;
 
 // The cluster that receives the mirrors, as one of its brokers sees it. Not thread-safe.
 class DestinationCluster {
@@ -45,8 +49,8 @@ class DestinationCluster {
   // has one entry for each offset of the request.
   virtual Future<absl::StatusOr<v1::CopyOffsetsResponse>> CopyOffsets(
       v1::CopyOffsetsRequest request) = 0;
-  // Returns the groups of this cluster that have offsets in `topics`; an error if a coordinator
-  // does not answer.
+  // Returns the groups of this cluster that have offsets in `topics`, which may be deleted. Returns
+  // an error if a coordinator does not answer.
   virtual Future<absl::StatusOr<LocalGroups>> ListGroups(std::set<TopicId> topics) = 0;
 };
 

@@ -91,8 +91,11 @@ class DestinationFixture : public testing::Test, public DestinationCluster {
     co_return response;
   }
 
-  Future<absl::StatusOr<LocalGroups>> ListGroups(std::set<TopicId>) override {
-    LocalGroups groups;
+  Future<absl::StatusOr<LocalGroups>> ListGroups(std::set<TopicId> topics) override {
+    LocalGroups groups = local_groups_;
+    for (auto& [name, group] : groups)
+      std::erase_if(group.partitions,
+                    [&](const PartitionId& id) { return !topics.contains(id.topic); });
     for (const auto& [name, offset] : offsets_) groups[name];
     co_return groups;
   }
@@ -103,6 +106,8 @@ class DestinationFixture : public testing::Test, public DestinationCluster {
   std::optional<v1::UpdateLinkRequest::Promotion> promoted_;
   // The offset that each group has here.
   std::map<std::string, int64_t> offsets_;
+  // The groups that the link has not copied.
+  LocalGroups local_groups_;
   // The metadata of the offset that was stored last.
   std::string metadata_;
   // For how many milliseconds no group has committed at the source.

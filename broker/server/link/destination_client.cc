@@ -118,7 +118,7 @@ Future<absl::StatusOr<link::LocalGroups>> DestinationClient::ListGroups(std::set
       if (!topics.contains(id)) continue;
       for (const auto& group : topic.groups()) {
         for (const auto& position : group.positions())
-          groups[group.group()].insert({id, PartitionIndex(position.partition())});
+          groups[group.group()].partitions.insert({id, PartitionIndex(position.partition())});
       }
     }
   }

@@ -106,7 +106,7 @@ Future<absl::StatusOr<std::set<std::string>>> LeaderMirrorTarget::ListGroups() {
   const std::set<TopicId> topics = {id_.topic};
   CO_ASSIGN_OR_RETURN(const link::LocalGroups groups, co_await caller_.ListGroups(topics));
   std::set<std::string> names;
-  for (const auto& [name, partitions] : groups) names.insert(name);
+  for (const auto& [name, group] : groups) names.insert(name);
   co_return names;
 }
 
