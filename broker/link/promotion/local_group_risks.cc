@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "common/data/config/group_config.h"
 #include "common/data/metadata/partition.h"
 #include "common/data/metadata/topic.h"
 
@@ -46,6 +47,21 @@ std::vector<std::string> DescribeDroppedOffsets(const MetadataImage& image,
         "a topic of the take-over was deleted and purged here, so it is unknown which groups had "
         "offsets in it. Groups that the source lacks may skip to the end; set their offsets with "
         "'conclave offsets set' before you start them");
+  return texts;
+}
+
+std::vector<std::string> DescribeDiscardingQueues(const MetadataImage& image,
+                                                  const LocalGroups& groups) {
+  std::vector<std::string> texts;
+  for (const auto& [name, group] : groups) {
+    if (!group.is_share_group ||
+        !ResolveShareGroupConfig(image.ConfigsOfGroup(name)).dead_letter_topic.empty())
+      continue;
+    texts.push_back(absl::StrCat(
+        "share group ", name,
+        " would discard failed jobs, because it has no topic for dead letters here. If it has one "
+        "at the source, use 'conclave config set --group' before you start its workers"));
+  }
   return texts;
 }
 

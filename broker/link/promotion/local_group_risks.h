@@ -25,6 +25,11 @@ std::vector<std::string> DescribeDroppedOffsets(const MetadataImage& image,
                                                 const LinkedTopics& topics,
                                                 const LocalGroups& groups);
 
+// Names the share groups that have no topic for dead letters in this cluster. Only a forced
+// promotion needs this, because it cannot compare the settings with those of the source.
+std::vector<std::string> DescribeDiscardingQueues(const MetadataImage& image,
+                                                  const LocalGroups& groups);
+
 }  // namespace conclave::link
 
 #endif  // CONCLAVE_BROKER_LINK_PROMOTION_LOCAL_GROUP_RISKS_H_

@@ -48,16 +48,7 @@ Future<absl::StatusOr<v1::PromoteLinkResponse>> MirrorPromotion::Promote(
   std::erase_if(topics_, [&](const auto& entry) { return !names.contains(entry.first); });
   const bool is_done = request.topics().empty() ? link_.is_finished() : topics_.empty();
   if (!is_done && request.force()) {
-    copies_ = co_await local_.DescribeCopies(link_.id());
-    found_.warnings.push_back(
-        "groups continue at the last consistent cut, share groups at their oldest unfinished "
-        "record there, and "
-        "the last transactions may be incomplete");
-    // A response has room only for the first warnings, and those for the topics may be many.
-    WarnOfEarlierPromotions();
-    co_await CheckLocalGroups();
-    for (const auto& [name, topic] : topics_)
-      found_.warnings.push_back(DescribePossibleLoss(name, topic, copies_));
+    co_await FindRisksOfForce();
   } else if (!is_done) {
     co_await FindObstacles(request);
   }
@@ -74,6 +65,21 @@ Future<absl::StatusOr<v1::PromoteLinkResponse>> MirrorPromotion::Promote(
   response.set_has_seen_writes(found_.has_seen_writes);
   response.set_groups(static_cast<int32_t>(after_.groups.size()));
   co_return response;
+}
+
+Future<bool> MirrorPromotion::FindRisksOfForce() {
+  found_.warnings.push_back(
+      "groups continue at the last consistent cut, share groups at their oldest unfinished record "
+      "there, and the last transactions may be incomplete");
+  WarnOfEarlierPromotions();
+  const LocalGroups groups = co_await CheckLocalGroups();
+  for (std::string& text : DescribeDiscardingQueues(local_.image(), groups))
+    found_.warnings.push_back(std::move(text));
+  copies_ = co_await local_.DescribeCopies(link_.id());
+  // These warnings come last, because they may be more than a response has room for.
+  for (const auto& [name, topic] : topics_)
+    found_.warnings.push_back(DescribePossibleLoss(name, topic, copies_));
+  co_return true;
 }
 
 Future<absl::StatusOr<v1::MoveLinkGroupsResponse>> MirrorPromotion::MoveGroups(

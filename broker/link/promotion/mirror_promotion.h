@@ -72,6 +72,7 @@ class MirrorPromotion {
   // Copies the ACLs and the settings of groups a last time.
   Future<absl::Status> SyncAclsAndGroupSettings();
   Future<bool> FindObstacles(const v1::PromoteLinkRequest& request);
+  Future<bool> FindRisksOfForce();
   // Copies the settings and the ACLs a last time.
   Future<absl::Status> SyncTheRest(bool promotes_all);
   Future<bool> NameOpenTransactions();

@@ -259,5 +259,17 @@ TEST_F(MirrorPromotionTest, NamesAGroupThatHasLostItsOffsetsWithADeletedTopic) {
   EXPECT_THAT(Promote().warnings(), Contains(HasSubstr("was deleted and purged here")));
 }
 
+TEST_F(MirrorPromotionTest, AForcedPromotionNamesAQueueThatWouldDiscardJobs) {
+  const auto discards = Contains(HasSubstr("would discard failed jobs"));
+  has_login_ = false;
+  request_.set_force(true);
+  local_groups_["q"].partitions = {{metadata_testing::TopicNumber(1), PartitionIndex(0)}};
+  EXPECT_THAT(Promote().warnings(), testing::Not(discards));
+  local_groups_["q"].is_share_group = true;
+  EXPECT_THAT(Promote().warnings(), discards);
+  SetDeadLetterTopicHere("q", "dead");
+  EXPECT_THAT(Promote().warnings(), testing::Not(discards));
+}
+
 }  // namespace
 }  // namespace conclave::link

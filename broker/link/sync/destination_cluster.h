@@ -25,6 +25,7 @@ using LogStarts = std::map<PartitionId, Offset>;
 struct LocalGroup {
   // The partitions in which the group has offsets.
   std::set<PartitionId> partitions;
+  bool is_share_group = false;
 };
 using LocalGroups = std::map<std::string, LocalGroup>;
 

@@ -107,7 +107,7 @@ Future<bool> LinkMetadataSync::Run() {
 
 Future<absl::Status> LinkMetadataSync::RunRound(v1::LinkRecord link) {
   is_finished_ = link.is_finished();
-  if (is_finished_) omissions_.clear();
+  if (is_finished_) omissions_ = {};
   if (!is_finished_) late_readers_.clear();
   if (link.settings().is_paused() && link.promoted_topics().empty()) co_return absl::OkStatus();
   if (source_ == nullptr || !source_->Serves(link)) {
@@ -139,14 +139,17 @@ Future<absl::Status> LinkMetadataSync::CopyAll(const LinkClusters& ends) {
   commits_.Observe(offsets_.groups(), executor_.clock().Now());
   const auto acls = co_await SyncAcls(ends, offsets_.groups());
   const auto settings = co_await SyncGroupSettings(ends, offsets_.groups());
+  // A step that has failed keeps its last omissions, because a forced promotion may follow.
   if (topics.ok()) {
-    omissions_.clear();
+    omissions_.topics.clear();
     for (const auto& [name, why] : topics->topics)
-      omissions_.push_back(absl::StrCat("topic ", name, " does not follow the source: ", why));
-    omissions_.insert(omissions_.end(), topics->settings.begin(), topics->settings.end());
-    if (acls.ok()) omissions_.insert(omissions_.end(), acls->begin(), acls->end());
-    if (settings.ok()) omissions_.insert(omissions_.end(), settings->begin(), settings->end());
+      omissions_.topics.push_back(
+          absl::StrCat("topic ", name, " does not follow the source: ", why));
+    omissions_.topics.insert(omissions_.topics.end(), topics->settings.begin(),
+                             topics->settings.end());
   }
+  if (acls.ok()) omissions_.acls = *acls;
+  if (settings.ok()) omissions_.groups = *settings;
   for (const absl::Status& step : {topics.status(), read, acls.status(), settings.status(), stored})
     CO_RETURN_IF_ERROR(step);
   co_return absl::OkStatus();
@@ -157,7 +160,8 @@ v1::LinkSyncReport LinkMetadataSync::Report() const {
   v1::LinkSyncReport report;
   if (succeeded_at_) report.set_age_ms((now - *succeeded_at_).milliseconds());
   retries_.AddTo(report, now);
-  for (const auto* texts : {&omissions_, &unwatched_}) {
+  for (const auto* texts :
+       {&omissions_.topics, &omissions_.acls, &omissions_.groups, &unwatched_}) {
     for (size_t i = 0; i < texts->size() && report.omissions_size() < 100; ++i)
       report.add_omissions((*texts)[i]);
   }

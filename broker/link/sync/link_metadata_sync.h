@@ -42,6 +42,13 @@ class LinkMetadataSync {
   const CommitWatch& commits() const { return commits_; }
 
  private:
+  // Each text names something that the link does not copy.
+  struct Omissions {
+    std::vector<std::string> topics;
+    std::vector<std::string> acls;
+    std::vector<std::string> groups;
+  };
+
   Future<bool> Run();
   Future<absl::Status> RunRound(v1::LinkRecord link);
   // Copies the topics, the group offsets and the ACLs once. Each step runs even if an earlier one
@@ -58,7 +65,7 @@ class LinkMetadataSync {
   CutSync offsets_{executor_.clock()};
   CommitWatch commits_;
   bool is_finished_ = false;
-  std::vector<std::string> omissions_;
+  Omissions omissions_;
   std::vector<std::string> unwatched_;
   std::vector<v1::LateWrites> late_writes_;
   // The groups whose offsets are higher at the source than in this cluster. The list is filled only

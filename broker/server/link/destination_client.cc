@@ -117,6 +117,7 @@ Future<absl::StatusOr<link::LocalGroups>> DestinationClient::ListGroups(std::set
       const TopicId id = TopicId::FromBytes(topic.topic_id()).value_or(TopicId());
       if (!topics.contains(id)) continue;
       for (const auto& group : topic.groups()) {
+        groups[group.group()].is_share_group = group.is_share_group();
         for (const auto& position : group.positions())
           groups[group.group()].partitions.insert({id, PartitionIndex(position.partition())});
       }

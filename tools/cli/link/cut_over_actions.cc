@@ -74,6 +74,11 @@ absl::StatusOr<bool> ConfirmForce(const LinkContext& context, v1::PromoteLinkReq
       "copied.\n" +
       ListText("Warnings:", plan.warnings()) +
       ListText("This is not copied:", link.sync().omissions()) +
+      (link.sync().has_age_ms() ? ""
+                                : "It is unknown which topics, settings and ACLs are not copied, "
+                                  "because the link has not completed a "
+                                  "comparison with the source since it last started. Check them "
+                                  "before you start the applications.\n") +
       CutConsequences(link.sync().cut(), link.link().settings().cut()) +
       (link.sync().cut().held_back_by().empty()
            ? ""
