@@ -178,6 +178,15 @@ class PlainLinkTest(LinkCase):
         self.new.must("link", "promote", "mail", "mail", "--force", "--yes")
         self.refused(self.new, "could lose the jobs", "queue", "redrive", "mail")
 
+    def test_deleting_a_queue_keeps_the_copies_of_a_link(self):
+        self.old.must("queue", "create", "post", "--partitions", 1)
+        self.new.must("link", "create", "post", *origin(self.old), "--topics", "post.*")
+        self.addCleanup(self.new.cli, "link", "delete", "post", "--yes")
+        wait_until(lambda: "post-dead" in self.new.cli("queue", "describe", "post").stdout, "the queue is copied")
+        deleted = self.new.must("queue", "delete", "post", "--allow-deletion")
+        self.assertIn("kept topic post;", deleted)
+        self.assertIn("kept topic post-dead;", deleted)
+
     def test_the_link_names_each_topic_of_the_source_that_it_leaves_behind(self):
         self.link("reused", "--partitions", 1)
         self.new.must("link", "promote", "reused", "reused")

@@ -379,6 +379,9 @@ class QueuesTest(unittest.TestCase):
         self.cluster.must("queue", "work", "bills", "--exec", "exit 65", "--count", 1)
         for command in ("group", "delete", "bills"), ("offsets", "delete", "bills", "bills"):
             self.assert_fails(self.cluster.cli(*command), "wait for their dead letters")
+        self.assert_fails(self.cluster.cli("group", "delete", "bills"), "offsets set --to earliest")
+        self.cluster.must("offsets", "set", "bills", "bills", "--to", "earliest")
+        self.cluster.must("group", "delete", "bills")
 
     def test_a_worker_does_not_run_a_topic_that_another_member_has_added(self):
         self.cluster.must("queue", "create", "parcels")

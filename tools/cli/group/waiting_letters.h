@@ -25,10 +25,11 @@ inline absl::Status CheckNoLettersWait(const std::string& group,
       waiting += partition.archiving();
   }
   if (waiting == 0) return absl::OkStatus();
-  return MakeError(v1::NON_EMPTY_GROUP, "share group ", Printable(group), " has ", waiting,
-                   " failed jobs that wait for their dead letters, so nothing was deleted. "
-                   "'conclave queue describe' says why they wait. To give them up, use 'conclave "
-                   "offsets set' or 'conclave queue delete --allow-deletion'");
+  return MakeError(
+      v1::NON_EMPTY_GROUP, "share group ", Printable(group), " has ", waiting,
+      " failed jobs that wait for their dead letters, so nothing was deleted. "
+      "'conclave queue describe' says why they wait. To give the letters up, make the jobs "
+      "unfinished again with 'conclave offsets set --to earliest', and repeat this command");
 }
 
 }  // namespace conclave::tools

@@ -31,6 +31,15 @@ namespace {
 // Maps each topic of the queue to whether the command deletes it.
 using TopicChoice = std::map<std::string, bool>;
 
+// Returns true if a link fills the topic. It may then have the last copy of the source's records.
+absl::StatusOr<bool> IsFilledByLink(AdminSession& session, const std::string& topic) {
+  v1::DescribeTopicsRequest request;
+  request.add_names(topic);
+  ASSIGN_OR_RETURN(const auto response,
+                   session.Call(&client::AdminClient::DescribeTopics, request));
+  return response.topics(0).has_source_cluster_id();
+}
+
 // A worker can add any topic to its group, so only the names from 'queue create' are deleted.
 absl::StatusOr<TopicChoice> ChooseTopics(AdminSession& session, const QueueState& queue,
                                          bool allow_deletion) {
@@ -41,6 +50,11 @@ absl::StatusOr<TopicChoice> ChooseTopics(AdminSession& session, const QueueState
   if (const std::string dead = queue.DeadLetterTopic(); !dead.empty())
     topics[dead] = allow_deletion && dead == DefaultDeadLetterTopic(name);
   if (!allow_deletion) return topics;
+  for (auto& [topic, deletes] : topics) {
+    if (!deletes) continue;
+    ASSIGN_OR_RETURN(const bool is_copy, IsFilledByLink(session, topic));
+    deletes = !is_copy;
+  }
   v1::ListGroupsRequest request;
   request.set_with_offsets(true);
   ASSIGN_OR_RETURN(const auto listed, session.ListGroups(request));
@@ -180,7 +194,7 @@ void AddQueueDeleteCommand(Command& queue, const Globals& globals, Run& run) {
       ->Suggest(Suggestion::kGroups);
   command->AddFlag("--allow-deletion", *allows,
                    "Also delete the topics NAME and NAME-dead with all jobs and dead letters, "
-                   "unless another group that you may describe uses them");
+                   "unless a link fills them, or another group that you may describe uses them");
   command->OnParsed([&globals, &run, name, allows] {
     run = [&globals, name, allows] {
       return WithSession(globals, [&](AdminSession& session) {
