@@ -75,7 +75,9 @@ class GroupConsumer(RecordSource):
           this time. The member waits half of it for its records to be consumed. The default is
           twice `max_poll_interval`, but from 60 to 3600.
         max_poll_interval: how long the program may work on the records of one poll(), or on one
-          record of an iteration. After this time the member leaves the group.
+          record of an iteration. After this time the member leaves the group, which reads the
+          uncommitted records again. Later polls then return only as many records as fit into this
+          time. If a single record took that long, the member extends the time.
         commit_timeout: the time limit of commit(), committed() and seek().
         on_event, on_position: receive changes of partitions and positions. They run in a separate
           thread, before the program gets further records, so they can call seek() or pause()."""

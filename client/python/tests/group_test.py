@@ -112,13 +112,28 @@ class GroupTest(ClusterCase):
             wait_until(lambda: self.committed(topic) == [expected], "the progress is committed")
         self.assertEqual(consumer.events, ["assigned"])
 
-    def test_work_that_always_takes_too_long_is_not_repeated(self):
+    def test_a_lost_batch_comes_again_in_smaller_polls(self):
         topic = self.create(records=6)
-        consumer = self.member(topic, max_poll_interval=0.5)
-        for first in (0, 2, 4):
-            records = consumer.poll(TIMEOUT_S, 2)
-            self.assertEqual([record.offset for record in records], [first, first + 1])
-            wait_until(lambda: not consumer.assignment(), "the member has left")
+        consumer = self.member(topic, max_poll_interval=1)
+        self.assertEqual(consumer.poll(TIMEOUT_S)[0].offset, 0)
+        wait_until(lambda: not consumer.assignment(), "the member has left")
+        records = consumer.poll(TIMEOUT_S)
+        self.assertEqual(records[0].offset, 0)
+        self.assertLessEqual(len(records), 3)
+
+    def test_work_that_always_takes_too_long_is_committed_at_last(self):
+        for name, read in (("poll", "consumer.poll(1)"), ("iteration", "[next(consumer)]")):
+            with self.subTest(read=name):
+                topic = self.create(records=3, suffix=name)
+                self.run_program(f"""
+                    import time
+                    with GroupConsumer(BOOTSTRAP, TOPIC, [TOPIC], reset="earliest",
+                                       max_poll_interval=0.5, auto_commit_interval=0.1) as consumer:
+                        while not any(consumer.committed().values()):
+                            for record in {read}:
+                                time.sleep(0.8)  # This is the slow work.
+                    """, topic)
+                self.assertGreater(self.committed(topic)[0], 0)
 
     def test_a_rebalance_waits_for_the_commit(self):
         topic = self.create(2, records=10)

@@ -14,6 +14,7 @@ from conclave._base.backoff import Backoff
 from conclave._base.broker_choice import BrokerChoice
 from conclave._base.channels import error_from_message
 from conclave._base.metadata import Topic, _updated
+from conclave._group.poll_pacer import PollPacer
 from conclave._produce.accumulator import AccumulatorOptions, Lane, RecordAccumulator
 from conclave._produce.batch import Batch, ProducerIdentity
 from conclave._produce.encoding import encode_content, encode_headers
@@ -35,6 +36,23 @@ def pending(value=b"v", key=None, partition=None, timestamp=0, headers=()):
                            time.monotonic())
     record.value = value
     return record
+
+
+class PollPacerTest(unittest.TestCase):
+
+    def test_a_slow_poll_lowers_the_limit_and_fast_ones_raise_it(self):
+        pacer = PollPacer(300)
+        for records, seconds, limit in ((500, 299, 500), (0, 900, 500), (500, 500, 150),
+                                        (150, 1, 300), (300, 1, 500)):
+            pacer.finished(records, seconds)
+            self.assertEqual((pacer.limit(500), pacer.interval), (limit, 300))
+
+    def test_only_a_single_slow_record_extends_the_interval(self):
+        pacer = PollPacer(300)
+        pacer.finished(2, 800)
+        self.assertEqual((pacer.limit(500), pacer.interval), (1, 300))
+        pacer.finished(1, 400)
+        self.assertEqual((pacer.limit(500), pacer.interval), (1, 800))
 
 
 class PartitionerTest(unittest.TestCase):

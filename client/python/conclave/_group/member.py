@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 import asyncio
-import contextlib
 import enum
 import time
 from dataclasses import dataclass
-from typing import Any, Callable, Iterator
+from typing import Any, Callable
 
 from conclave._base.event_loop import EventLoopThread
 from conclave._base.log import log
@@ -17,6 +16,7 @@ from conclave._group.coordinator import GroupCaller
 from conclave._group.membership import (LOSS_OF_MEMBERSHIP, GroupPartitions, Membership,
                                         MembershipOptions)
 from conclave._group.missing_topics import MissingTopics
+from conclave._group.poll_pacer import PollPacer
 from conclave._group.rebalance import RebalanceOptions, Rebalancer
 from conclave._group.transactions import MemberTransactions
 from conclave._read.offer import Offer
@@ -84,8 +84,9 @@ class GroupMember:
         self._refusal: ConclaveError | None = None
         # When the member tries to join again, after poll() has raised a denial.
         self._rejoin_at = float("inf")
-        # The partitions of the last loss, until the program asks for more records or gets an error.
-        self._lost: dict[TopicPartition, HeldPartition] = {}
+        self._pacer = PollPacer(options.max_poll_interval)
+        # The result of the last poll(), until the program asks for more records.
+        self._offer = Offer()
         loop.spawn(self._watch_time())
         loop.spawn(self._watch_topics())
         if options.auto_commit:
@@ -118,11 +119,9 @@ class GroupMember:
         self.reader.withdraw()
         self._count_as_consumed()
         self._committer.forget_reported()
-        if self._lost and self._options.auto_commit:
-            for held in self._lost.values():
-                held.consumed = held.received
-            self._rebalancer.resume_after(self._lost)
-        self._lost = {}
+        self._measure_work()
+        if not one_by_one:
+            max_records = self._pacer.limit(max_records)
         if self._state is _State.LEFT:
             self.subscribe(self._topics)
         self._rebalancer.reconcile()
@@ -131,6 +130,7 @@ class GroupMember:
             while True:
                 offer = await self.reader.poll(max_records, deadline - time.monotonic(), one_by_one)
                 if not offer.error or offer.error.code is not ErrorCode.UNKNOWN_TOPIC_OR_PARTITION:
+                    self._offer = offer
                     return offer
                 # The group continues without a deleted topic.
                 offer.error_received = True
@@ -139,28 +139,18 @@ class GroupMember:
             self._polls -= 1
             self._polled_at = time.monotonic()
 
+    def _measure_work(self) -> None:
+        offer, self._offer = self._offer, Offer()
+        # In an iteration, the time counts from the last record that the program has received.
+        records = min(offer.received, 1) if offer.one_by_one else offer.received
+        self._pacer.finished(records, time.monotonic() - self._polled_at)
+
     async def commit(self, offsets: dict[TopicPartition, int] | None, all_received: bool) -> None:
         """Commits the given offsets, or those of the consumed records. With `all_received`, all
         records that the program has received count as consumed."""
         if self._options.transactional:
             raise ConclaveError(ErrorCode.INVALID_REQUEST, "the consumer is transactional, so only "
                                 "a TransactionalProducer can commit its offsets")
-        with self._repeat_lost_records_on_failure():
-            await self._commit_or_raise(offsets, all_received)
-
-    @contextlib.contextmanager
-    def _repeat_lost_records_on_failure(self) -> Iterator[None]:
-        """A program may undo its work after a failed or interrupted commit() or seek(). The member
-        must then not continue after the records of the partitions that it has lost."""
-        try:
-            yield
-        except BaseException:
-            self._lost = {}
-            self._rebalancer.resume_after({})
-            raise
-
-    async def _commit_or_raise(self, offsets: dict[TopicPartition, int] | None,
-                               all_received: bool) -> None:
         deadline = time.monotonic() + self._options.commit_timeout
         self.reader.settle()
         if offsets is not None:
@@ -189,19 +179,18 @@ class GroupMember:
         """Looks the position up at once, so that the next commit contains it. This also works for a
         partition that a rebalance waits for; its next owner then starts there."""
         deadline = time.monotonic() + self._options.commit_timeout
-        with self._repeat_lost_records_on_failure():
+        self._require(name)
+        if isinstance(start, int) and self.reader.has_failed(name):
+            epochs = await self.reader.lookup.check_in_log({name: start}, deadline)
+            position, epoch = start, epochs[name]
+        elif isinstance(start, int):
+            await self._check_in_log({name: start}, deadline)
             self._require(name)
-            if isinstance(start, int) and self.reader.has_failed(name):
-                epochs = await self.reader.lookup.check_in_log({name: start}, deadline)
-                position, epoch = start, epochs[name]
-            elif isinstance(start, int):
-                await self._check_in_log({name: start}, deadline)
-                self._require(name)
-                position, epoch = start, self._committer.epoch_of(name, start)
-            else:
-                answer = await self.reader.lookup.ask(name, start, deadline)
-                position, epoch = answer.position, answer.leader_epoch
-            held = self._require(name)
+            position, epoch = start, self._committer.epoch_of(name, start)
+        else:
+            answer = await self.reader.lookup.ask(name, start, deadline)
+            position, epoch = answer.position, answer.leader_epoch
+        held = self._require(name)
         if held.revoked:
             held.last, held.epoch = position, epoch
         else:
@@ -370,11 +359,6 @@ class GroupMember:
         """Forgets all partitions. Their offsets cannot be committed any more."""
         self.reader.withdraw()
         partitions = tuple(self._held)
-        self._lost = {name: held for name, held in self._held.items() if held.received is not None}
-        for name, held in self._lost.items():
-            partition = self.reader.find(name)
-            if not held.revoked:
-                held.epoch = partition.epoch if partition is not None else -1
         self._committer.drop(why)
         self._rebalancer.drop()
         self._report(GroupEvent("lost", partitions, error=why))
@@ -386,7 +370,7 @@ class GroupMember:
             await asyncio.sleep(min(0.5, self._options.max_poll_interval / 4))
             self.reader.settle()
             now = time.monotonic()
-            idle = now - self._polled_at >= self._options.max_poll_interval
+            idle = now - self._polled_at >= self._pacer.interval
             if self._state is _State.MEMBER and idle and not self._polls:
                 await self._leave_for_idleness()
             if self._rebalancer.is_overdue():
@@ -403,10 +387,10 @@ class GroupMember:
         self._leaving = True
         self._drop(ConclaveError(
             ErrorCode.UNKNOWN_MEMBER_ID,
-            f"the program has asked for no records for {self._options.max_poll_interval:g} s "
-            f"(max_poll_interval), so the member left group {self._options.group}; it joins again "
-            "at the next request for records; process fewer records per poll(), or increase the "
-            "interval"))
+            f"the program has asked for no records for {self._pacer.interval:g} s "
+            f"(max_poll_interval), so the member left group {self._options.group}, which reads the "
+            "uncommitted records again; the member joins again at the next request for records; "
+            "process fewer records per poll(), or increase the interval"))
         await self._leave()
         self._leaving = False
         if self._state is _State.MEMBER:  # poll() was called meanwhile.

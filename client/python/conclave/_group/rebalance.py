@@ -50,7 +50,6 @@ class Rebalancer:
         # and the number of the request.
         self._starting: dict[TopicPartition, tuple[bytes, int]] = {}
         self._last_request = 0
-        self._processed: dict[TopicPartition, HeldPartition] = {}
         # The partitions before rewind(). The reset policy must not choose later positions for them.
         self._rewound: dict[TopicPartition, HeldPartition] = {}
         self._start_pause = Backoff(0.05, 1.0)
@@ -68,7 +67,6 @@ class Rebalancer:
     def drop(self) -> None:
         """Forgets all partitions, because the member has lost them."""
         self._starting = {}
-        self._processed = {}
         self._target = {}
         self._revoking = False
         self._revoke_by = None
@@ -89,12 +87,6 @@ class Rebalancer:
             self._membership.report_owned(self._owned())
             self._report(GroupEvent("revoked", revoked, self._reason))
         self.reconcile()
-
-    def resume_after(self, processed: dict[TopicPartition, HeldPartition]) -> None:
-        """Sets the lost partitions whose records the program has finished after the loss. If the
-        member gets one again and nobody has committed it since, it continues after these records.
-        Otherwise work that always takes too long would be repeated for ever."""
-        self._processed = processed
 
     def close(self) -> None:
         """Changes no partitions from now on."""
@@ -222,7 +214,7 @@ class Rebalancer:
             if answer.HasField("offset"):
                 held.start = held.committed = held.consumed = answer.offset
                 held.epoch = answer.leader_epoch if answer.HasField("leader_epoch") else -1
-            self._resume(name, held)
+            self._keep_chosen_position(name, held)
             del self._starting[name]
             taken.append(name)
         if taken:
@@ -232,15 +224,10 @@ class Rebalancer:
             self._report(GroupEvent("assigned", tuple(taken), self._reason))
         return error
 
-    def _resume(self, name: TopicPartition, held: HeldPartition) -> None:
+    def _keep_chosen_position(self, name: TopicPartition, held: HeldPartition) -> None:
         rewound = self._rewound.pop(name, None)
         if rewound is not None and rewound.id == held.id and held.committed is None:
             held.start = held.chosen = rewound.chosen
-        before = self._processed.pop(name, None)
-        if before is not None and (before.id, before.committed) == (held.id, held.committed):
-            held.start = held.consumed = before.consumed
-            held.epoch = before.epoch
-            held.sought, before.sought = before.sought, None
 
     def _assign_reader(self) -> None:
         self._reader.assign({name: (held.start, held.epoch)
