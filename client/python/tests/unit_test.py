@@ -14,6 +14,7 @@ from conclave._base.backoff import Backoff
 from conclave._base.broker_choice import BrokerChoice
 from conclave._base.channels import error_from_message
 from conclave._base.metadata import Topic, _updated
+from conclave._group.commits import HeldPartition
 from conclave._group.poll_pacer import PollPacer
 from conclave._produce.accumulator import AccumulatorOptions, Lane, RecordAccumulator
 from conclave._produce.batch import Batch, ProducerIdentity
@@ -36,6 +37,16 @@ def pending(value=b"v", key=None, partition=None, timestamp=0, headers=()):
                            time.monotonic())
     record.value = value
     return record
+
+
+class HeldPartitionTest(unittest.TestCase):
+
+    def test_no_commit_lies_beyond_a_truncation(self):
+        held = HeldPartition(b"id", chosen=10, consumed=12)
+        held.truncate(7)
+        self.assertEqual((held.to_commit(consumed=False), held.to_commit(consumed=True)), (7, 7))
+        held.truncate(9)
+        self.assertEqual(held.to_commit(consumed=True), 7)
 
 
 class PollPacerTest(unittest.TestCase):

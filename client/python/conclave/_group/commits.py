@@ -64,6 +64,15 @@ class HeldPartition:
         # Without a position, the partition has failed, or looks up a new one.
         return self.received if offset is None else offset
 
+    def truncate(self, end: int) -> None:
+        """Handles the loss of the records from offset `end` on."""
+        # The next commit must store its leader epoch, even if the offset is the same.
+        self.received = self.committed = None
+        # A higher offset would skip the records that replace the lost ones.
+        self.consumed, self.chosen, self.sought = (
+            None if offset is None else min(offset, end)
+            for offset in (self.consumed, self.chosen, self.sought))
+
     def is_covered_by(self, committed: int | None) -> bool:
         """Returns true if a committed offset contains the last seek() and all received records."""
         if self.sought is not None and self.sought != committed:

@@ -314,11 +314,7 @@ class GroupMember:
     def _position_changed(self, event: ConsumerEvent) -> None:
         held = self._held.get(event.partition)
         if event.kind == "truncated" and held is not None:
-            # The next commit must store its leader epoch, even if the offset is the same.
-            held.received = held.committed = None
-            # A higher offset would skip the records that replace the lost ones.
-            if held.consumed is not None:
-                held.consumed = min(held.consumed, event.to_offset)
+            held.truncate(event.to_offset)
         if event.kind == "reset" and held is not None:
             held.chosen = event.to_offset
             held.consumed = held.received = None
