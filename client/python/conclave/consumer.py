@@ -77,7 +77,8 @@ class Consumer(RecordSource):
         assigned before keeps its position, unless it has failed.
 
         partitions: partitions and names of topics. A name stands for all partitions of the topic.
-          Partitions that are added to the topic later are read from their beginning.
+          Partitions that are added to the topic later are read from their beginning. The consumer
+          looks for them every 5 seconds.
 
         start: "earliest", "latest", an offset, or a datetime. With "latest", the call waits for the
           positions, so the consumer reads every record that is sent afterwards. If a leader does

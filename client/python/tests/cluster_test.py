@@ -185,6 +185,15 @@ class ClusterTest(ClusterCase):
                 consumer.assign(names)
                 self.assertEqual(consumer.position(partition), 3)
 
+    def test_a_consumer_of_a_topic_soon_reads_an_added_partition(self):
+        topic = self.create(records=1)
+        with Consumer(self.bootstrap, [topic], start="earliest") as consumer:
+            self.read(consumer, 1)
+            self.admin.create_partitions(topic, 2)
+            with Producer(self.bootstrap) as producer:
+                producer.send(topic, b"new", partition=1).result()
+            self.assertEqual(self.read(consumer, 1)[0].value, b"new")
+
     def test_a_second_assign_reads_an_added_partition_from_its_beginning(self):
         topic, other = self.create(), self.create(suffix="-other")
         with Consumer(self.bootstrap, [topic]) as consumer:

@@ -31,6 +31,8 @@ _FINAL_ERROR_TIMEOUT = 30.0
 _PREFETCH_BYTES = 8 << 20
 # How often the consumer refreshes the metadata while a replica in its rack is not in sync.
 _FOLLOWER_REFRESH = 3.0
+# How often the consumer looks for partitions that were added to the topics that it follows.
+_NEW_PARTITIONS_REFRESH = 5.0
 
 
 class Reader:
@@ -64,6 +66,7 @@ class Reader:
         self._suspensions = 0
         self._interruption: ConclaveError | None = None
         self._followed: dict[str, int] = {}
+        self._followed_refresh_at = time.monotonic() + _NEW_PARTITIONS_REFRESH
         # The denials that poll() has not raised yet, by topic.
         self._denials: dict[str, ConclaveError] = {}
         loop.spawn(self._run())
@@ -96,7 +99,10 @@ class Reader:
         """Returns true if a followed topic has got this partition, and the reader has not noticed."""
         return name.topic in self._followed and name.partition >= self._followed[name.topic]
 
-    def _add_new_partitions(self) -> None:
+    def _add_new_partitions(self, now: float) -> None:
+        if self._followed and now >= self._followed_refresh_at:
+            self._followed_refresh_at = now + _NEW_PARTITIONS_REFRESH
+            self.metadata.refresh()
         for topic, count in self._followed.items():
             found = self.metadata.find(topic)
             for index in range(count, len(found.partitions) if found else 0):
@@ -307,7 +313,7 @@ class Reader:
         """Starts the requests that are possible now. Returns when to call this again."""
         wake = now + 1.0
         self.settle()
-        self._add_new_partitions()
+        self._add_new_partitions(now)
         for partition in list(self._partitions.values()):
             self._check_topic(partition, now)
             if partition.not_before > now:
