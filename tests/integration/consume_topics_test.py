@@ -51,6 +51,19 @@ class ConsumeTopicsTest(unittest.TestCase):
         self.assertEqual(result.returncode, 1)
         self.assertIn('no topic matches "orders"', result.stderr)
 
+    def test_a_pattern_waits_for_new_topics_after_its_last_one_was_deleted(self):
+        self.create("only-1")
+        self.produce("only-1", b"old")
+        consumer = self.start("--pattern", "only-.*", "--from-beginning")
+        wait_until(lambda: consumer.lines, "the first topic is read")
+        self.cluster.must("topic", "delete", "only-1")
+        wait_until(lambda: "was deleted" in consumer.error_text(), "the deletion is reported")
+        # The command looks for topics every 5 seconds. It must survive a look that finds none.
+        self.assertRaises(subprocess.TimeoutExpired, consumer.process.wait, 7)
+        self.create("only-2")
+        self.produce("only-2", b"new")
+        wait_until(lambda: consumer.lines[1:] == [b"only-2\tnew"], "the next topic is read")
+
     def test_a_deleted_topic_does_not_end_the_others(self):
         for topic in ("deleted", "kept"):
             self.create(topic)

@@ -121,7 +121,7 @@ class DataSession {
                                               Duration timeout) {
     std::map<std::string, std::promise<Indexes>> answers;
     for (const std::string& topic : topics) answers[topic];
-    executor_.Post([&] {
+    Run([&] {
       for (auto& [topic, answer] : answers) {
         consumer.Partitions(topic, clock_.Now() + timeout, [&answer = answer](Indexes partitions) {
           answer.set_value(std::move(partitions));
