@@ -149,6 +149,29 @@ class SlipsTest(unittest.TestCase):
         self.assertEqual(process.wait(COMMAND_TIMEOUT_S), 0)
         self.assertEqual(self.committed("unwritten"), {"unwritten": 0})
 
+    def test_records_that_are_still_in_the_pipe_are_not_committed(self):
+        self.create("unread", range(30))
+        for group, options in (("endless", []), ("ending", ["--exit-at-end"])):
+            process = self.start("consume", "unread", "--from-beginning", "--group", group, *options)
+            self.assertEqual(os.read(process.stdout.fileno(), 2), b"0\n")
+            # The member commits every 5 seconds, and at its end.
+            self.assertRaises(subprocess.TimeoutExpired, process.wait, 1 if options else 7)
+            process.stdout.close()
+            self.assertEqual(process.wait(COMMAND_TIMEOUT_S), 0)
+            self.assertEqual(self.committed(group), {"unread": 0})
+
+    def test_a_signal_ends_the_wait_for_the_reader_of_the_pipe(self):
+        self.create("stalled", ["job"])
+        for option in ("--group", "--share-group"):
+            arguments = ["consume", "stalled", option, option.strip("-"),
+                         *(["--from-beginning"] if option == "--group" else [])]
+            process = self.start(*arguments)
+            self.assertEqual(os.read(process.stdout.fileno(), 1), b"j")
+            process.terminate()
+            self.assertEqual(process.wait(COMMAND_TIMEOUT_S), 1)
+            self.assertIn(b"will deliver the last records again", process.stderr.read())
+            self.assertEqual(self.cluster.must(*arguments, "--count", 1), "job\n")
+
     def test_a_member_with_a_blocked_reader_reaches_the_end(self):
         self.create("blocked", [f"{i:01000}" for i in range(200)])
         process = self.start("consume", "blocked", "--from-beginning", "--group", "blocked",

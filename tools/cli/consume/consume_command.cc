@@ -233,6 +233,8 @@ void AddGroupOptions(Command& consume, ConsumeArguments& arguments,
                      "Read as a member of this consumer group, from the group's committed "
                      "offsets. The offsets of printed records are committed every 5 seconds and "
                      "at the end, so a command that was killed may print some records again. "
+                     "If the output is a pipe, the command waits until the next program has read "
+                     "the records, and commits them only then. "
                      "Records that --key, --header, --field or --contains leave out are committed, "
                      "too. In "
                      "a partition "

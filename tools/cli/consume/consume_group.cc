@@ -154,7 +154,8 @@ class MemberCommand {
           if (output_.WriteIfMatching(part.partition, record)) --left_;
         }
       }
-      output_.Flush();
+      // The next poll or commit counts these records as consumed.
+      output_.FlushAndWaitForReader([this] { return stop_.received() != 0; });
       if (output_.HasLostRecords()) break;
       // Reads the clock only after the output. The time that a slow reader of stdout takes must not
       // count as time without records.

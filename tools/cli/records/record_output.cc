@@ -2,13 +2,17 @@
 
 #include <poll.h>
 #include <sys/ioctl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
+#include <chrono>
 #include <csignal>
 #include <cstdio>
 #include <cstring>
 #include <iostream>
+#include <thread>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -21,13 +25,29 @@
 #include "tools/schemas/wire_format.h"
 
 namespace conclave::tools {
+namespace {
+
+// How long a command that was told to stop still waits for the reader of its output.
+constexpr std::chrono::seconds kLastWaitForReader(5);
+// The kernel does not report that a pipe has become empty, so the command checks at these
+// intervals.
+constexpr std::chrono::microseconds kShortestPause(20);
+constexpr std::chrono::microseconds kLongestPause(20'000);
+
+bool IsPipe(int fd) {
+  struct stat status = {};
+  return fstat(fd, &status) == 0 && S_ISFIFO(status.st_mode);
+}
+
+}  // namespace
 
 RecordOutput::RecordOutput(std::optional<RecordTemplate> text, RecordFilter filter,
                            schemas::RecordDecoder* decoder)
     : template_(std::move(text)),
       filter_(std::move(filter)),
       decoder_(decoder),
-      is_terminal_(isatty(STDOUT_FILENO) == 1) {
+      is_terminal_(isatty(STDOUT_FILENO) == 1),
+      is_pipe_(IsPipe(STDOUT_FILENO)) {
   std::signal(SIGPIPE, SIG_IGN);
   std::setvbuf(stdout, nullptr, _IOFBF, size_t{1} << 16);
   progress_.emplace(STDOUT_FILENO, [this] {
@@ -110,15 +130,39 @@ void RecordOutput::Flush() {
   }
 }
 
-bool RecordOutput::HasLostRecords() const {
+void RecordOutput::FlushAndWaitForReader(const std::function<bool()>& is_stopping) {
+  auto running_at = std::chrono::steady_clock::now();
+  auto pause = kShortestPause;
+  for (Flush(); !failed_ && HasUnreadOutput(); Flush()) {
+    const auto now = std::chrono::steady_clock::now();
+    if (!is_stopping()) running_at = now;
+    if (now - running_at >= kLastWaitForReader) {
+      failed_ = has_failed_write_ = true;
+      error_ = ECANCELED;
+      return;
+    }
+    std::this_thread::sleep_for(pause);
+    pause = std::min(pause * 2, kLongestPause);
+  }
+}
+
+bool RecordOutput::HasUnreadOutput() const {
   int unread = 0;
-  return has_failed_write_ ||
-         (failed_ && ioctl(STDOUT_FILENO, FIONREAD, &unread) == 0 && unread > 0);
+  return is_pipe_ && ioctl(STDOUT_FILENO, FIONREAD, &unread) == 0 && unread > 0;
+}
+
+bool RecordOutput::HasLostRecords() const {
+  return has_failed_write_ || (failed_ && HasUnreadOutput());
 }
 
 int RecordOutput::ExitCode() const {
   if (!decoder_error_.ok()) return Report(decoder_error_);
   if (error_ == EPIPE) return kDone;
+  if (error_ == ECANCELED) {
+    return Report(MakeError(v1::REQUEST_TIMED_OUT,
+                            "the command was stopped before the next program in the pipe had read "
+                            "all records; the group will deliver the last records again"));
+  }
   return Report(MakeError(v1::INVALID_REQUEST, "cannot write to stdout: ", std::strerror(error_)));
 }
 

@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -35,9 +36,14 @@ class RecordOutput {
   // Flushes the output. Afterwards failed() returns true if something could not be written, or if
   // the reader has closed the output.
   void Flush();
+  // Flushes the output, and waits until the next program has taken all of it out of the pipe. Call
+  // it before records are committed, because a pipe loses its content when its reader ends. Returns
+  // at once if stdout is no pipe. If `is_stopping` returns true, the reader gets a few more
+  // seconds; then the output fails.
+  void FlushAndWaitForReader(const std::function<bool()>& is_stopping);
   bool failed() const { return failed_; }
-  // Returns true if a write has failed, or if the reader has closed a pipe before it read all
-  // output.
+  // Returns true if a write has failed, or if the output has failed before the reader of a pipe has
+  // read all of it.
   bool HasLostRecords() const;
   // Removes the progress line. Call it before anything is printed on stderr.
   void EndProgress() { progress_.reset(); }
@@ -52,11 +58,13 @@ class RecordOutput {
   void WarnOnceAboutSchemaId(const RecordView& record);
   void Put(std::string_view bytes);
   void Fail();
+  bool HasUnreadOutput() const;
 
   const std::optional<RecordTemplate> template_;
   const RecordFilter filter_;
   schemas::RecordDecoder* const decoder_;
   const bool is_terminal_;
+  const bool is_pipe_;
   // The text of the current record. It is a member so that its memory is used again.
   std::string text_;
   bool failed_ = false;

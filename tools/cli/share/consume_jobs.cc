@@ -78,7 +78,7 @@ class JobCommand {
  private:
   JobOutcome Print(const Job& job) {
     output_->WriteIfMatching(job.partition, ViewOfJob(job));
-    output_->Flush();
+    output_->FlushAndWaitForReader([this] { return stop_.received() != 0; });
     if (output_->failed()) left_ = 0;
     return output_->HasLostRecords() ? JobOutcome::Return() : JobOutcome::Accept();
   }
