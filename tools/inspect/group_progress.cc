@@ -77,6 +77,14 @@ std::optional<int64_t> GroupProgress::lag() const {
   return sum;
 }
 
+std::optional<int64_t> GroupProgress::CompleteLag() const {
+  for (const auto& [name, progress] : partitions_) {
+    const bool is_empty = progress.log_start && progress.log_start == progress.high_watermark;
+    if (!progress.lag() && !is_empty) return std::nullopt;
+  }
+  return lag();
+}
+
 std::string GroupProgress::LagText() const {
   const auto sum = lag();
   if (!sum) return "-";

@@ -61,6 +61,9 @@ class GroupProgress {
   int committed() const;
   // The total lag of the partitions whose lag is known; nullopt if no partition's lag is known.
   std::optional<int64_t> lag() const;
+  // The total lag; nullopt if it may lack records, because the lag of a partition is unknown. An
+  // empty partition needs no committed offset.
+  std::optional<int64_t> CompleteLag() const;
   // The lag as text. It begins with ">=" if the lag of some partitions is unknown, and is "-" if it
   // is known for none. It begins with "<=" if it counts offsets of compacted topics, and with "~"
   // if both apply.

@@ -81,6 +81,23 @@ TEST_F(GroupProgressTest, SaysWhichPartitionsTheSumLacks) {
             "1 partition without a committed offset, 1 partition whose leader does not answer");
 }
 
+TEST_F(GroupProgressTest, TheCompleteLagIsUnknownWhileALeaderIsSilent) {
+  Commit(0, 10);
+  Commit(1, 10);
+  AddLog(0, 10);
+  AddLog(0, -1);
+  EXPECT_EQ(Progress().CompleteLag(), std::nullopt);
+}
+
+TEST_F(GroupProgressTest, TheCompleteLagNeedsAnOffsetInEachPartitionWithRecords) {
+  Commit(0, 10);
+  AddLog(0, 15);
+  AddLog(3, 3);
+  EXPECT_EQ(Progress().CompleteLag(), 5);
+  AddLog(0, 1);
+  EXPECT_EQ(Progress().CompleteLag(), std::nullopt);
+}
+
 TEST_F(GroupProgressTest, AGroupWithoutCommitsHasNoKnownLag) {
   Assign(0);
   AddLog(0, 15);

@@ -27,6 +27,8 @@ class ShareProgress {
   bool is_partial() const { return silent_ > 0; }
   // Returns the number of unfinished records; nullopt if it is known for no partition.
   std::optional<int64_t> lag() const;
+  // Returns lag(), or nullopt if it lacks a partition.
+  std::optional<int64_t> CompleteLag() const { return is_partial() ? std::nullopt : lag(); }
   // Returns why the lag is not exact; empty if it is.
   std::string Note() const;
 

@@ -240,7 +240,7 @@ void PrintGroups(AdminSession& session, const Globals& globals, const Groups& gr
       const ShareProgress progress = FindShareProgress(session, groups[i].group(), exit_code);
       globals.json() ? AddShareProgress(progress, object) : PrintShareGroup(groups[i], progress);
     } else if (globals.json()) {
-      object.Set("lag", ToJson(progresses[i].lag()));
+      object.Set("lag", ToJson(progresses[i].CompleteLag()));
       object.Set("offsets", ToJson(progresses[i]));
     } else {
       PrintGroup(groups[i], progresses[i]);
@@ -295,15 +295,15 @@ int DescribeGroups(const Globals& globals, const std::vector<std::string>& names
 struct ListedProgress {
   explicit ListedProgress(const GroupProgress& progress)
       : partitions(progress.committed()),
-        lag(progress.lag()),
+        lag(progress.CompleteLag()),
         lag_text(progress.LagText()),
         note(progress.Note()) {}
   explicit ListedProgress(const ShareProgress& progress)
       : partitions(std::ssize(progress.partitions())),
-        lag(progress.lag()),
+        lag(progress.CompleteLag()),
         lag_text(ShareLagText(progress)),
         note(ShareListNote(progress)),
-        queue(ShareNumbersToJson(progress.sum())) {}
+        queue(ShareSumsToJson(progress)) {}
 
   int64_t partitions;
   std::optional<int64_t> lag;

@@ -34,8 +34,6 @@ std::vector<std::string> ShareRow(const std::string& topic, const std::string& p
   return row;
 }
 
-}  // namespace
-
 Json ShareNumbersToJson(const v1::SharePartitionDescription& numbers) {
   const absl::Status status = StatusFromError(numbers.error());
   const auto if_known = [&](int64_t count) { return status.ok() ? Json(count) : Json(); };
@@ -52,6 +50,16 @@ Json ShareNumbersToJson(const v1::SharePartitionDescription& numbers) {
           {"error", status.ok() ? Json() : Json(Describe(status))}};
 }
 
+}  // namespace
+
+Json ShareSumsToJson(const ShareProgress& progress) {
+  v1::SharePartitionDescription sum = progress.sum();
+  for (const v1::SharePartitionDescription& each : progress.partitions()) {
+    if (each.error().code() != v1::NONE) *sum.mutable_error() = each.error();
+  }
+  return ShareNumbersToJson(sum);
+}
+
 void AddShareProgress(const ShareProgress& progress, Json& object) {
   Json partitions = Json::Array();
   for (const v1::SharePartitionDescription& each : progress.partitions()) {
@@ -61,8 +69,8 @@ void AddShareProgress(const ShareProgress& progress, Json& object) {
     partition.Set("start_offset", each.has_start_offset() ? Json(each.start_offset()) : Json());
     partitions.Add(partition);
   }
-  object.Set("lag", progress.lag() ? Json(*progress.lag()) : Json());
-  object.Set("queue", ShareNumbersToJson(progress.sum()));
+  object.Set("lag", progress.CompleteLag() ? Json(*progress.CompleteLag()) : Json());
+  object.Set("queue", ShareSumsToJson(progress));
   object.Set("offsets", partitions);
 }
 

@@ -11,7 +11,9 @@ namespace conclave::tools {
 // Adds a share group's progress to a JSON object, as the fields `lag`, `queue` (sums over all
 // partitions) and `offsets` (each partition).
 void AddShareProgress(const ShareProgress& progress, Json& object);
-Json ShareNumbersToJson(const v1::SharePartitionDescription& numbers);
+// Returns the field `queue`. The numbers of unfinished records are null if they would lack a
+// partition, so that a script does not take the queue for empty.
+Json ShareSumsToJson(const ShareProgress& progress);
 
 // Prints a table of the partitions, and explains the numbers that need attention.
 void PrintShareProgress(const ShareProgress& progress);

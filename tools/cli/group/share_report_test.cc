@@ -16,5 +16,16 @@ TEST(ShareReportTest, TheNoteLeavesOutZeros) {
   EXPECT_EQ(ShareLagText(ShareProgress(response)), ">=7");
 }
 
+TEST(ShareReportTest, JsonHasNoSumThatLacksAPartition) {
+  v1::DescribeShareOffsetsResponse response;
+  response.add_partitions();
+  EXPECT_TRUE(ShareSumsToJson(ShareProgress(response)).text().starts_with(R"({"waiting":0,)"));
+  response.add_partitions()->mutable_error()->set_code(v1::LEADER_NOT_AVAILABLE);
+  auto object = ShareSumsToJson(ShareProgress(response));
+  EXPECT_TRUE(object.text().starts_with(R"({"waiting":null,)")) << object.text();
+  AddShareProgress(ShareProgress(response), object);
+  EXPECT_NE(object.text().find(R"("lag":null)"), std::string::npos) << object.text();
+}
+
 }  // namespace
 }  // namespace conclave::tools
