@@ -67,9 +67,10 @@ class TransactionsCliTest(unittest.TestCase):
     def test_an_operator_sees_and_aborts_an_open_transaction(self):
         with self.open_transaction() as process:
             self.cluster.must("produce", self.topic, stdin="later\n")
-            waiting = self.cluster.cli("consume", self.topic, "--from-beginning", "--exit-at-end")
-            self.assertEqual((waiting.returncode, waiting.stdout), (0, ""))
-            self.assertIn("from offset 0, but they wait for an open transaction", waiting.stderr)
+            for options in (["--exit-at-end"], ["--exit-at-end", "--group", self.topic], ["--until", "1s"]):
+                waiting = self.cluster.cli("consume", self.topic, "--from-beginning", *options)
+                self.assertEqual((waiting.returncode, waiting.stdout), (0, ""))
+                self.assertIn("from offset 0, but they wait for an open transaction", waiting.stderr)
             listed = self.cluster.json("transaction", "list")["transactions"]
             self.assertIn((self.topic, "open"), [(each["transactional_id"], each["state"]) for each in listed])
             self.assertIn(f"Partitions: {self.topic}-0", self.cluster.must("transaction", "describe", self.topic))

@@ -89,6 +89,8 @@ class MemberCommand {
     output_.EndProgress();
     if (!is_delivered) return output_.ExitCode();
     ReportUnread(globals, unread_, "the group has not read its records");
+    const std::string note = session_.Run([this] { return marks_.OpenTransactionNote(); });
+    if (done_ && left_ > 0 && !note.empty()) std::cerr << "conclave: " << note << std::endl;
     for (const absl::Status& status : {read, committed, left}) {
       if (!status.ok()) return Report(status);
     }

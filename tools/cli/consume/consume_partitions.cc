@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <cstdint>
 #include <future>
+#include <iostream>
 #include <map>
 #include <memory>
 #include <optional>
 #include <set>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -75,7 +77,8 @@ class ConsumeRun {
       exit_code = std::max(exit_code, Report(missing));
     }
     ReportUnread(globals_, unread_, "its records are missing here");
-    if (done_ && left_ > 0 && !arguments_.until_ms) ReportOpenTransactions();
+    const std::string note = session_.Run([this] { return marks_.OpenTransactionNote(); });
+    if (done_ && left_ > 0 && !note.empty()) std::cerr << "conclave: " << note << std::endl;
     if (exit_code == kDone && !unread_.empty()) exit_code = kRefused;
     // If the command has no end of its own, a signal is its normal end.
     const bool has_end = arguments_.exit_at_end || arguments_.count;
@@ -283,19 +286,6 @@ class ConsumeRun {
         return consumer_.HasFailed(assignment.partition);
       });
     });
-  }
-
-  // Otherwise a partition whose records wait for a transaction would look empty.
-  void ReportOpenTransactions() {
-    const auto marks = session_.Run([this] { return marks_.known(); });
-    for (const auto& [partition, mark] : marks) {
-      if (mark.end >= mark.high_watermark) continue;
-      std::cerr << "conclave: " << ToString(partition) << " has more records from offset "
-                << mark.end.value()
-                << ", but they wait for an open transaction; see 'conclave transaction list'"
-                << std::endl;
-      return;
-    }
   }
 
   // Reports once which partitions could not be reached at the start of the command. Their records

@@ -7,10 +7,12 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "absl/functional/any_invocable.h"
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "client/base/topic_partition.h"
 #include "client/consumer/offset_lookup.h"
 #include "common/base/types/ids.h"
@@ -33,6 +35,8 @@ class EndMarks {
     // Where the command stops reading: the high watermark, or the offset of the first record that
     // is not older than `until_ms`.
     Offset end;
+    // True if the command would read beyond `end` if no transaction were open.
+    bool ends_at_open_transaction = false;
   };
   using Marks = std::map<client::TopicPartition, Mark>;
   using Failures = std::map<client::TopicPartition, absl::Status>;
@@ -50,13 +54,21 @@ class EndMarks {
   const Marks& known() const { return state_->known; }
   // Partitions whose leader did not answer in time, with the last error.
   const Failures& failed() const { return state_->failed; }
+  // Returns a note about the first partition whose records wait for an open transaction; empty if
+  // there is none. Without the note, such a partition would look empty.
+  std::string OpenTransactionNote() const;
 
  private:
+  using Answer = absl::StatusOr<client::OffsetAnswer>;
   struct State {
     size_t pending = 0;
     Marks known;
     Failures failed;
     absl::AnyInvocable<void()> done;
+
+    // Completes a partition. `search` is the answer for `until_ms`, if there is such a limit.
+    void Add(const client::TopicPartition& partition, const Answer& latest,
+             const std::optional<Answer>& search);
   };
 
   const std::shared_ptr<State> state_ = std::make_shared<State>();

@@ -49,11 +49,12 @@ TEST(EndMarksTest, EndsBeforeTheFirstRecordThatIsTooNew) {
   marks.LookUp(
       {{"t", PartitionIndex(0)}, {"t", PartitionIndex(1)}}, 1000,
       [&](const client::OffsetQuery& query, client::OffsetLookup::Done done) {
+        client::OffsetAnswer answer;
+        answer.offset = answer.high_watermark = Offset(9);
+        if (query.spec == v1::OFFSET_SPEC_LATEST) return done(answer);
         EXPECT_EQ(query.spec, v1::OFFSET_SPEC_TIMESTAMP);
         EXPECT_EQ(query.timestamp_ms, 1000);
-        client::OffsetAnswer answer;
         answer.offset = offsets[static_cast<size_t>(query.partition.partition.value())];
-        answer.high_watermark = Offset(9);
         done(answer);
       },
       [] {});
@@ -62,6 +63,25 @@ TEST(EndMarksTest, EndsBeforeTheFirstRecordThatIsTooNew) {
   EXPECT_EQ(marks.known().at({"t", PartitionIndex(0)}).high_watermark, Offset(9));
   // All records of this partition are older.
   EXPECT_EQ(marks.known().at({"t", PartitionIndex(1)}).end, Offset(9));
+  EXPECT_EQ(marks.OpenTransactionNote(), "");
+}
+
+TEST(EndMarksTest, NotesAnOpenTransactionOnlyIfTheSearchHasStoppedThere) {
+  for (const Offset found : {Offset(-1), Offset(2)}) {
+    EndMarks marks;
+    marks.LookUp(
+        {{"t", PartitionIndex(0)}}, 1000,
+        [&](const client::OffsetQuery& query, client::OffsetLookup::Done done) {
+          const bool is_search = query.spec == v1::OFFSET_SPEC_TIMESTAMP;
+          client::OffsetAnswer answer;
+          answer.offset = is_search ? found : Offset(4);
+          answer.high_watermark = Offset(is_search ? 4 : 9);
+          done(answer);
+        },
+        [] {});
+    EXPECT_EQ(marks.OpenTransactionNote().starts_with("t-0 has more records from offset 4"),
+              found == Offset(-1));
+  }
 }
 
 }  // namespace
