@@ -225,6 +225,25 @@ class SecureClientsTest(unittest.TestCase):
             self.assertIn("AUTHORIZATION_FAILED", command.communicate(timeout=60)[1])
             self.assertEqual(command.returncode, 1)
 
+    def test_a_running_consume_survives_a_new_password(self):
+        self.create("rotated")
+        config = self.add_user("rotator", "--consumer", "--topic", "rotated", "--group", "rotators")
+        self.cluster.must("produce", "rotated", stdin="first\n")
+        commands = [self.enterContext(subprocess.Popen(
+            [CONCLAVE, "consume", "rotated", "--from-beginning", "--client-config", config, *LONG,
+             *group], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True))
+            for group in ((), ("--group", "rotators"))]
+        for command in commands:
+            self.addCleanup(command.kill)
+            self.assertEqual(command.stdout.readline(), "first\n")
+        self.cluster.must("user", "passwd", "rotator", "--generate-password", self.path("rotator.new"))
+        for command in commands:
+            self.assertTrue(any("no longer accepts the credentials" in line for line in command.stderr))
+        os.replace(self.path("rotator.new"), self.path("rotator.password"))
+        self.cluster.must("produce", "rotated", stdin="second\n")
+        for command in commands:
+            self.assertIn("second\n", command.stdout)
+
     def test_a_quota_slows_clients_without_errors(self):
         self.create("slow")
         config = self.add_user("slow", "--operation", "read,write", "--topic", "slow")

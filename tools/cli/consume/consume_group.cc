@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <atomic>
+#include <chrono>
 #include <iostream>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -17,6 +19,7 @@
 #include "common/base/error/status_macros.h"
 #include "tools/cli/base/stop_signal.h"
 #include "tools/cli/consume/end_marks.h"
+#include "tools/cli/consume/login_retry.h"
 #include "tools/cli/consume/missed_records.h"
 #include "tools/cli/consume/topic_finder.h"
 #include "tools/cli/consume/unread_partitions.h"
@@ -147,6 +150,12 @@ class MemberCommand {
       const auto records = session_.Await<client::Consumer::PollResult>([&](auto done) {
         consumer_.Poll(most, session_.clock().Now() + Duration::Milliseconds(200), std::move(done));
       });
+      if (login_retry_.ShouldRetry(records.status(), session_.clock().Now())) {
+        // A refused member returns its error at once, until it tries to join again.
+        std::this_thread::sleep_for(std::chrono::milliseconds(200));
+        last_record_at_ = session_.clock().Now();
+        continue;
+      }
       if (!records.ok()) {
         output_.Flush();
         return ExplainUnreadable(records.status(), arguments_.group);
@@ -339,6 +348,7 @@ class MemberCommand {
   // With --exit-at-end: the ends of the partitions at the start of the command.
   EndMarks marks_;
   UnreadPartitions unread_;
+  LoginRetry login_retry_{session_.timeout(), std::cerr};
   MonotonicTime last_record_at_;
   MonotonicTime look_at_;
   std::optional<MonotonicTime> report_not_joined_at_;

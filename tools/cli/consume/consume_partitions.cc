@@ -17,6 +17,7 @@
 #include "common/base/error/error.h"
 #include "tools/cli/base/stop_signal.h"
 #include "tools/cli/consume/end_marks.h"
+#include "tools/cli/consume/login_retry.h"
 #include "tools/cli/consume/missed_records.h"
 #include "tools/cli/consume/tail_search.h"
 #include "tools/cli/consume/topic_finder.h"
@@ -156,6 +157,8 @@ class ConsumeRun {
       auto records = session_.Poll(kPollRecords, Duration::Milliseconds(200));
       if (records.ok()) {
         Print(*records);
+      } else if (login_retry_.ShouldRetry(records.status(), session_.clock().Now())) {
+        output_.EndProgress();
       } else if (!SkipUnreadable(records.status())) {
         output_.EndProgress();
         exit_code = std::max(exit_code, Report(records.status()));
@@ -357,6 +360,7 @@ class ConsumeRun {
   std::set<client::TopicPartition> failed_;
   UnreadPartitions unread_;
   UnreadableSummary unreadable_;
+  LoginRetry login_retry_{session_.timeout(), std::cerr};
   int64_t left_;
   MonotonicTime last_record_at_;
   MonotonicTime add_partitions_at_;
