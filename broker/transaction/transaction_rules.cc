@@ -261,7 +261,8 @@ absl::StatusOr<Step> TransactionRules::Apply(const Transaction* current,
   if (current->IsEnding()) return Step{.must_wait = true};
   if (request.commit()) {
     return MakeError(v1::INVALID_TXN_STATE, "the ", Named(request.transactional_id()),
-                     " has no open transaction to commit");
+                     " has no open transaction to commit. A transaction begins with its first "
+                     "record or offset; if the producer has sent none, it must skip the commit");
   }
   // The new epoch keeps a late batch from beginning the transaction after its abort.
   Transaction next = *current;
