@@ -15,6 +15,15 @@ namespace {
 
 absl::Status WrongOrder(const char* what) { return MakeError(v1::INVALID_TXN_STATE, what); }
 
+// Refuses a call after a commit with an unknown outcome. HasNoEffect() is false for this error,
+// because the program must not conclude that the transaction has not committed.
+absl::Status StillUnknown() {
+  return MakeError(
+      v1::REQUEST_TIMED_OUT,
+      "the transaction may have committed; call Commit() without offsets or a consumer "
+      "to learn its outcome, or Begin() to go on without knowing it");
+}
+
 // Returns an error for which HasNoEffect() is true, whatever has happened to a single record.
 absl::Status NotCommitted(const absl::Status& why) {
   const v1::ErrorCode code = ErrorCodeOf(why);
@@ -142,6 +151,7 @@ void TransactionalProducer::Fail(const absl::Status& why) {
 }
 
 void TransactionalProducer::Commit(absl::StatusOr<v1::CommitOffsetsRequest> offsets, Done done) {
+  if (state() == State::kUnknown) return Finish(State::kUnknown, StillUnknown(), std::move(done));
   if (const State before = state(); before != State::kOpen)
     return Finish(before, WrongOrder("no transaction is open; call Begin() first"),
                   std::move(done));
@@ -248,13 +258,10 @@ void TransactionalProducer::SendCommit(Done done) {
 void TransactionalProducer::Abort(Done done) {
   const State before = state();
   if (before == State::kIdle) return Finish(before, absl::OkStatus(), std::move(done));
+  if (before == State::kUnknown) return Finish(before, StillUnknown(), std::move(done));
   if (before != State::kOpen) {
-    return Finish(
-        before,
-        WrongOrder(before == State::kUnknown
-                       ? "the transaction may have committed; call Commit() again, or Begin()"
-                       : "the producer is closed, or another call is running"),
-        std::move(done));
+    return Finish(before, WrongOrder("the producer is closed, or another call is running"),
+                  std::move(done));
   }
   SetState(State::kBusy);
   // The caller may be the callback of a record.

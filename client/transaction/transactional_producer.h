@@ -78,9 +78,10 @@ class TransactionalProducer {
   void Commit(Done done);
   // Commits the transaction together with the offsets of a consumer group. Pass the result of
   // GroupConsumer::OffsetsForTransaction(), even if it is an error. This overload cannot repeat a
-  // commit with an unknown outcome.
+  // commit with an unknown outcome; it then returns such an error again.
   void Commit(absl::StatusOr<v1::CommitOffsetsRequest> offsets, Done done);
   // Aborts the transaction. Even after an error it never commits. Does nothing if none is open.
+  // After a commit with an unknown outcome, it cannot abort, and returns such an error again.
   void Abort(Done done);
   // Aborts an open transaction, and closes the connections. Takes about `timeout` at most.
   void Close(Duration timeout, absl::AnyInvocable<void()> done);

@@ -68,6 +68,15 @@ Future<absl::Status> NativeTransactor::Commit(Number number) {
   auto committed = FutureOf<absl::Status>([&](auto done) { producer_.Commit(offsets, done); });
   absl::Status status = co_await committed;
   const auto is_unknown = [&status] { return !status.ok() && !HasNoEffect(ErrorCodeOf(status)); };
+  if (is_unknown()) {
+    // These calls cannot learn the outcome, so they must not claim that nothing has committed.
+    auto again = FutureOf<absl::Status>([&](auto done) { producer_.Commit(offsets, done); });
+    status = co_await again;
+  }
+  if (is_unknown()) {
+    auto aborted = FutureOf<absl::Status>([this](auto done) { producer_.Abort(done); });
+    status = co_await aborted;
+  }
   if (is_unknown() && random_.Chance(0.5)) {
     auto repeated = FutureOf<absl::Status>([this](auto done) { producer_.Commit(done); });
     status = co_await repeated;
