@@ -14,6 +14,7 @@ namespace conclave::client {
 void AssignedPartitions::Assign(const std::vector<Assignment>& partitions) {
   std::map<TopicPartition, AssignedPartition> assigned;
   for (const Assignment& assignment : partitions) {
+    if (assigned.contains(assignment.partition)) continue;
     const auto before = partitions_.find(assignment.partition);
     AssignedPartition& partition = assigned[assignment.partition];
     if (before != partitions_.end()) {

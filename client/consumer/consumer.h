@@ -78,6 +78,7 @@ class Consumer {
 
   // Sets the partitions to read and replaces the previous assignment. A partition that was assigned
   // before keeps its position, its fetched records and its paused state; its `start` is ignored.
+  // If a partition is listed twice, its first entry counts.
   void Assign(const std::vector<Assignment>& partitions);
 
   // Returns up to `max_records` records as soon as there are any, or none if `deadline` passes

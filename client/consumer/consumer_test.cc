@@ -105,6 +105,16 @@ class ConsumerTest : public testing::Test {
   bool contiguous_ = true;
 };
 
+TEST_F(ConsumerTest, APartitionThatIsListedTwiceKeepsItsFetchedRecords) {
+  cluster_.world().CreateTopic("t", 1);
+  Append(10);
+  Make();
+  Assign(StartAt::Earliest());
+  ASSERT_TRUE(ReadTo(2, 0, /*max=*/1));
+  consumer_->Assign({{Name(0), StartAt::Latest()}, {Name(0), StartAt::Latest()}});
+  EXPECT_TRUE(ReadTo(10));
+}
+
 TEST_F(ConsumerTest, ReadsExistingAndNewRecords) {
   cluster_.world().CreateTopic("t", 1);
   Append(10);
