@@ -268,7 +268,7 @@ class TransactionTest(ClusterCase):
         with (broken_connection("EndTransaction", executes=True),
               self.assertCode(ErrorCode.REQUEST_TIMED_OUT, "unknown")):
             producer.commit()
-        with self.assertCode(ErrorCode.INVALID_TXN_STATE, "may have committed"):
+        with self.assertCode(ErrorCode.REQUEST_TIMED_OUT, "may have committed"):
             producer.abort()
         producer.commit()
         self.assertEqual(self.values(topic), [b"once"])

@@ -183,7 +183,7 @@ class TransactionSession:
 
     async def _abort_for_program(self) -> None:
         if self.transaction is not None and self.transaction.state is State.UNKNOWN:
-            raise ConclaveError(ErrorCode.INVALID_TXN_STATE, "the transaction may have committed; "
+            raise ConclaveError(ErrorCode.REQUEST_TIMED_OUT, "the transaction may have committed; "
                                 "call commit() again, or begin()")
         if self.transaction is not None and self.transaction.state is State.OPEN:
             await self._abort(self.transaction, ConclaveError(ErrorCode.TRANSACTION_ABORTED,
