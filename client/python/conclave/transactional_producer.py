@@ -106,7 +106,8 @@ class TransactionalProducer(RecordSink):
     @blocking
     def abort(self) -> Step[None]:
         """Aborts the transaction; even after an error it never commits. Does nothing if none is
-        open. Raises INVALID_TXN_STATE after a commit whose outcome is unknown."""
+        open. After a commit whose outcome is unknown, it cannot abort, and raises
+        REQUEST_TIMED_OUT."""
         return self._abort()
 
     @blocking
