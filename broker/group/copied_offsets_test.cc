@@ -121,5 +121,21 @@ TEST_F(CopiedOffsetsTest, StoresTheLeaderEpochOfTheCopy) {
   EXPECT_EQ(std::get<v1::FetchOffsetsResponse>(reply->response).offsets(0).leader_epoch(), 3);
 }
 
+TEST_F(CopiedOffsetsTest, ARewindKeepsTheLeaderEpochExceptAtTheLogStart) {
+  const PartitionId id = harness_.P("t", 0);
+  harness_.Commit("g", "", -1, id, 20);
+  for (const int32_t epoch : {7, 8}) {
+    v1::LinkedPartitionRecord record;
+    record.set_begin_offset(3);
+    record.mutable_rewind()->set_offset(epoch == 7 ? 10 : 0);
+    record.mutable_rewind()->set_leader_epoch(epoch);
+    links_.SetPartition(id, record);
+    harness_.FailOver();
+    const StoredOffset& stored = harness_.coordinator->committed().Find("g")->offsets.at(id);
+    EXPECT_EQ(stored.offset, Offset(epoch == 7 ? 10 : 3));
+    EXPECT_EQ(stored.leader_epoch, LeaderEpoch(epoch == 7 ? 4 : 8));
+  }
+}
+
 }  // namespace
 }  // namespace conclave::group

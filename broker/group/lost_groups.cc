@@ -23,9 +23,11 @@ std::vector<OffsetAtCut> OffsetsOfLostGroups(const MetadataImage& image, const P
     for (const v1::GroupPositions& group : restored.groups()) {
       if (coordinator::PartitionOfKey(group.group()) != id.index.value()) continue;
       for (const auto& position : group.positions())
-        offsets.push_back({group.group(), group.is_share_group(), topic->name,
-                           PartitionId{topic->id, PartitionIndex(position.partition())},
-                           Offset(position.offset())});
+        offsets.push_back(
+            {group.group(), group.is_share_group(), topic->name,
+             PartitionId{topic->id, PartitionIndex(position.partition())},
+             Offset(position.offset()),
+             LeaderEpoch(position.has_leader_epoch() ? position.leader_epoch() : -1)});
     }
   });
   return offsets;
@@ -36,14 +38,14 @@ void PutLostGroups(const std::vector<OffsetAtCut>& offsets, GroupRecordWriter& w
     if (!each.is_share_group) {
       const bool is_new = writer.image().Find(each.group) == nullptr;
       writer.Put(RecordOfOffset(each.group, each.partition,
-                                {each.offset, LeaderEpoch(-1), "", each.topic, writer.wall()}));
+                                {each.offset, each.leader_epoch, "", each.topic, writer.wall()}));
       if (is_new) writer.SetEmptySince(each.group, writer.wall());
       continue;
     }
     if (writer.image().FindShareGroup(each.group) == nullptr)
       writer.Put(RecordOfShareGroup(each.group, GroupEpoch(1), writer.wall()));
     share::Progress progress;
-    progress.end = {each.offset, LeaderEpoch(-1)};
+    progress.end = {each.offset, each.leader_epoch};
     PutProgress(writer, each.group, each.partition, std::move(progress), ProgressOrigin());
   }
 }

@@ -18,6 +18,8 @@ struct OffsetAtCut {
   std::string topic;
   PartitionId partition;
   Offset offset;
+  // The leader epoch that belongs to `offset`; -1 if it is unknown.
+  LeaderEpoch leader_epoch{-1};
 };
 
 // Returns the offsets at the cut for the groups of one partition of __consumer_offsets, if a

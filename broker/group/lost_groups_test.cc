@@ -18,9 +18,10 @@ class LostGroupsTest : public testing::Test {
   LostGroupsTest() {
     harness_.SetTopic("t", 2);
     harness_.before_load = [this] {
-      harness_.coordinator->SetLostGroups({{"g", false, "t", harness_.P("t", 0), Offset(40)},
-                                           {"g", false, "t", harness_.P("t", 1), Offset(41)},
-                                           {"q", true, "t", harness_.P("t", 0), Offset(42)}});
+      harness_.coordinator->SetLostGroups(
+          {{"g", false, "t", harness_.P("t", 0), Offset(40), LeaderEpoch(3)},
+           {"g", false, "t", harness_.P("t", 1), Offset(41)},
+           {"q", true, "t", harness_.P("t", 0), Offset(42), LeaderEpoch(2)}});
     };
   }
 
@@ -42,6 +43,9 @@ TEST_F(LostGroupsTest, TheCutReplacesALostPartitionOfTheOffsetsTopic) {
   EXPECT_EQ(Read(0), 40);
   EXPECT_EQ(Read(1), 41);
   EXPECT_EQ(StartOfQueue(), Offset(42));
+  const GroupImage& groups = harness_.coordinator->committed();
+  EXPECT_EQ(groups.Find("g")->offsets.at(harness_.P("t", 0)).leader_epoch, LeaderEpoch(3));
+  EXPECT_EQ(groups.FindProgress("q", harness_.P("t", 0))->progress().end.epoch, LeaderEpoch(2));
 }
 
 TEST_F(LostGroupsTest, ALaterCommitWinsAlthoughTheFirstAppendHasFailed) {

@@ -33,7 +33,7 @@ std::map<PartitionId, StoredOffset> LostFirstOffsets(const TopicView& topics,
       const PartitionId id{known.topic, PartitionIndex(i)};
       const auto end = topics.FindRestoredEnd(id, name);
       if (!group.offsets.contains(id) && end->group_offset && *end->group_offset < end->offset)
-        lost.emplace(id, StoredOffset{*end->group_offset, LeaderEpoch(-1), "", stored.topic,
+        lost.emplace(id, StoredOffset{*end->group_offset, end->group_epoch, "", stored.topic,
                                       stored.committed_at});
     }
   }
@@ -67,7 +67,7 @@ bool StaleOffsetCorrector::FitIntoLog(const std::string& group, const PartitionI
                               id.index.value(), " from ", stored.offset.value(), " to ",
                               cut.end.value(), " after ", ToString(cut.cause)));
     stored.offset = cut.end;
-    stored.leader_epoch = cut.end_epoch;
+    stored.leader_epoch = cut.EpochOfLowered(stored.leader_epoch.value_or(LeaderEpoch(-1)));
   }
   return stored.offset != before || drops_metadata;
 }

@@ -110,5 +110,17 @@ TEST_F(StaleOffsetCorrectorTest, MetadataStaysOnlyIfTheCutHasIt) {
   EXPECT_EQ(fetched.offsets(1).metadata(), "");
 }
 
+TEST_F(StaleOffsetCorrectorTest, ALoweredOffsetKeepsItsLeaderEpochExceptAtTheLogStart) {
+  const auto epoch = [this] {
+    return harness_.coordinator->committed().Find("g")->offsets.at(harness_.P("t", 0)).leader_epoch;
+  };
+  Restore(100, 50);
+  EXPECT_EQ(Read(0), 50);
+  EXPECT_EQ(epoch(), LeaderEpoch(4));
+  Restore(200, 0);
+  EXPECT_EQ(Read(0), 0);
+  EXPECT_EQ(epoch(), LeaderEpoch(-1));
+}
+
 }  // namespace
 }  // namespace conclave::group

@@ -15,19 +15,21 @@ std::vector<Truncation> TruncationsAfter(const TopicView& topics, const std::str
   using enum Truncation::Cause;
   std::vector<Truncation> found;
   if (const LeaderEpoch first = topics.FirstEpochOf(id); first > known)
-    found.push_back({kLostPartition, first, Offset(0), LeaderEpoch(-1)});
-  // The bucket has all earlier records, so no election can truncate them, and they need no epoch.
+    found.push_back({kLostPartition, first, Offset(0), LeaderEpoch(-1), /*is_log_start=*/true});
   if (const auto end = topics.FindRestoredEnd(id, group); end && end->restore_epoch > known) {
     const bool is_unchanged =
         progress != nullptr && end->progress_checksum == ChecksumOfProgress(*progress);
     const Offset limit = is_unchanged ? end->offset : end->group_offset.value_or(end->offset);
-    found.push_back({kRestore, end->restore_epoch, std::min(end->offset, limit), LeaderEpoch(-1)});
+    const Offset lowered = std::min(end->offset, limit);
+    found.push_back({kRestore, end->restore_epoch, lowered, LeaderEpoch(-1),
+                     /*is_log_start=*/lowered <= end->log_start});
   }
   const auto& linked = topics.links().LastRewoundCopyOf(id);
   // A consumer that starts below the log start may jump to the end.
   const Offset end(std::max<int64_t>({linked.rewind().offset(), linked.begin_offset(), 0}));
   if (const LeaderEpoch epoch(linked.rewind().leader_epoch()); epoch > known)
-    found.push_back({kLink, epoch, end, epoch});
+    found.push_back(
+        {kLink, epoch, end, epoch, /*is_log_start=*/end <= Offset(linked.begin_offset())});
   return found;
 }
 

@@ -22,9 +22,21 @@ struct Truncation {
   // The first leader epoch after the truncation.
   LeaderEpoch epoch;
   // The log end offset after the truncation, or the group's offset at the consistent cut. Greater
-  // committed offsets are lowered to `end`, and get the leader epoch `end_epoch`.
+  // committed offsets are lowered to `end`.
   Offset end;
+  // The leader epoch for a lowered position that does not keep its own.
   LeaderEpoch end_epoch;
+  // True if the log has no records before `end`.
+  bool is_log_start = false;
+
+  // Returns the leader epoch of a position that had the epoch `own`, and is lowered to `end`.
+  //
+  // The position keeps its epoch, because an unclean election may have replaced records below
+  // `end`, and only that epoch makes the group go back to them. At the log start, the group cannot
+  // skip a record, and an old epoch could lead a consumer out of the log.
+  LeaderEpoch EpochOfLowered(LeaderEpoch own) const {
+    return is_log_start || own < LeaderEpoch(0) ? end_epoch : own;
+  }
 };
 
 // Returns the partition's truncations after the leader epoch `known`: at most the last one for each

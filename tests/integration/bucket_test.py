@@ -374,6 +374,32 @@ class BucketTest(unittest.TestCase):
         rest = new.must("consume", "t", "--share-group", "q", "--count", 60).split()
         self.assertEqual(sorted(taken + rest), values(0, 100))
 
+    def test_stopped_groups_skip_nothing_after_an_unclean_election_and_a_restore(self):
+        old = self.start(brokers=2)
+        old.must("config", "set", "bucket.upload.interval.ms=1h")
+        self.create(old, "t", ["remote.storage.enable=true", "min.insync.replicas=1",
+                               "unclean.leader.election.enable=true"], replicas=2)
+        self.produce(old, "t", 0, 5)
+        old.must("bucket", "flush")
+        self.read_in_groups(old, 0, 5)
+        old.kill("broker-2", "TERM")
+        self.produce(old, "t", 100, 120)
+        self.read_in_groups(old, 100, 120)
+        old.kill("broker-1")
+        old.restart("broker-2")
+        self.produce(old, "t", 5, 15)
+        old.restart("broker-1")
+        old.must("bucket", "flush")
+        old.close()
+        self.read_in_groups(self.start(restore=("--restore", "--yes")), 5, 15)
+
+    def read_in_groups(self, cluster, first, end):
+        """Checks that a consumer group and a share group get exactly these records of "t"."""
+        read = cluster.must("consume", "t", "--group", "g", "--from-beginning", "--exit-at-end")
+        self.assertEqual(read.split(), values(first, end))
+        taken = cluster.must("consume", "t", "--share-group", "q", "--count", end - first)
+        self.assertEqual(sorted(taken.split()), values(first, end))
+
     def test_damage_stays_known_until_its_records_are_given_up(self):
         cluster = self.start(brokers=2)
         self.create(cluster, "t", replicas=2)

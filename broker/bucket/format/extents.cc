@@ -68,14 +68,19 @@ v1::TierPointer PointerTo(const v1::TierRoot& root, const ObjectName& name, uint
     pointer.set_kept_since_unix_ms(root.deletions(0).unix_ms());
   }
   pointer.set_end_epoch(root.epochs().empty() ? -1 : root.epochs().rbegin()->epoch());
-  constexpr int kRecentEpochs = 16;
-  pointer.mutable_recent_epochs()->Add(
-      root.epochs().end() - std::min(root.epochs_size(), kRecentEpochs), root.epochs().end());
+  *pointer.mutable_recent_epochs() = root.epochs();
+  KeepOnlyRecentEpochs(pointer);
   if (root.extents().empty()) return pointer;
   pointer.set_record_bytes(Summarize(root.extents()).record_bytes());
   pointer.set_oldest_object_bytes(root.extents(0).record_bytes());
   pointer.set_oldest_object_unix_ms(root.extents(0).newest_unix_ms());
   return pointer;
+}
+
+void KeepOnlyRecentEpochs(v1::TierPointer& pointer) {
+  constexpr int kRecentEpochs = 16;
+  auto& epochs = *pointer.mutable_recent_epochs();
+  epochs.DeleteSubrange(0, std::max(epochs.size() - kRecentEpochs, 0));
 }
 
 v1::TierRoot WithoutDeletions(v1::TierRoot root) {

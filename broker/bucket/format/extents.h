@@ -33,6 +33,9 @@ v1::TierExtent Summarize(const Extents& extents);
 // Returns the pointer to a manifest root. The object `name` contains only that root.
 v1::TierPointer PointerTo(const v1::TierRoot& root, const ObjectName& name, uint64_t object_bytes);
 
+// Removes all but the newest leader epochs from a pointer, so that it stays small in the metadata.
+void KeepOnlyRecentEpochs(v1::TierPointer& pointer);
+
 // Returns `root` as it would be without the deletions that it remembers.
 v1::TierRoot WithoutDeletions(v1::TierRoot root);
 

@@ -37,7 +37,8 @@ void CutTruncatedProgress(GroupRuntime& runtime, const std::string& group, const
     // The leader epochs of the old cluster must not fence the leaders of this one.
     if (cut.cause == Truncation::Cause::kRestore) progress.leader_epoch = LeaderEpoch(-1);
     // A leader that has claimed the progress after the truncation has compared it with its log.
-    if (progress.leader_epoch < cut.epoch) CutProgressAt(cut.end, cut.end_epoch, progress);
+    if (progress.leader_epoch < cut.epoch)
+      CutProgressAt(cut.end, cut.EpochOfLowered(progress.end.epoch), progress);
   }
   if (progress.end != stored->progress().end) {
     runtime.Log(absl::StrCat("group ", group, ": lowered the progress in partition ", ToString(id),

@@ -5,6 +5,7 @@
 #include <cstdint>
 
 #include "absl/status/status.h"
+#include "broker/group/group_positions.h"
 #include "broker/group/share/share_harness.h"
 #include "broker/group/truncations.h"
 #include "broker/share/progress.h"
@@ -30,6 +31,7 @@ TEST_F(TruncatedProgressTest, ARestoreCutsTheProgressOnceEvenIfTheFirstWriteFail
   fail_appends = absl::OkStatus();
   EXPECT_EQ(Claim(0).progress().end().offset(), 10);
   EXPECT_EQ(Progress().pages, (share::Pages{{0, {Range(5, 10)}}}));
+  EXPECT_EQ(Progress().end.epoch, LeaderEpoch(0));
   EXPECT_EQ(Store(1, 50), v1::NONE);
   FailOver();
   EXPECT_EQ(Progress().end.offset, Offset(50));
@@ -48,6 +50,7 @@ TEST_F(TruncatedProgressTest, ARewindCutsOnlyTheProgressOfEarlierLeaders) {
     links.SetPartition(P("t", 0), record);
     SetTopic("t", 2);
     EXPECT_EQ(Progress().end.offset, Offset(epoch == 3 ? 2000 : 10));
+    EXPECT_EQ(Progress().end.epoch, LeaderEpoch(0));
   }
   EXPECT_EQ(Store(2, 2001), v1::FENCED_STATE_EPOCH);
 }
@@ -78,6 +81,16 @@ TEST_F(TruncatedProgressTest, OnlyProgressThatHasChangedSinceTheCutGoesBack) {
   restored_end = RestoredEnd{LeaderEpoch(200), Offset(3000), Offset(3), checksum + 1};
   FailOver();
   EXPECT_EQ(Progress().end.offset, Offset(3));
+}
+
+TEST_F(TruncatedProgressTest, ACutHasTheEndOfTheProgressAndItsLeaderEpoch) {
+  const auto all =
+      PositionsOf("g", *coordinator->committed().Find("g"), coordinator->part<TopicView>());
+  const auto& position = all.at(P("t", 0).topic).positions(0);
+  EXPECT_EQ(position.offset(), 5);
+  EXPECT_EQ(position.end_offset(), 2000);
+  EXPECT_TRUE(position.has_leader_epoch());
+  EXPECT_EQ(position.leader_epoch(), 0);
 }
 
 }  // namespace

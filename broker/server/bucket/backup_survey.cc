@@ -46,7 +46,9 @@ Future<absl::Status> SearchPartition(bucket::BucketClient& client, SearchedParti
                                      v1::ReportBucketRequest& request) {
   CO_ASSIGN_OR_RETURN(const auto found, co_await bucket::FindNewestRoot(client, partition.id));
   if (!found) co_return co_await CheckRootless(client, partition);
-  *request.add_tiers() = ToTierRecord(partition.id, found->pointer);
+  v1::TierRecord& tier = *request.add_tiers() = ToTierRecord(partition.id, found->pointer);
+  // A group may have stopped many elections ago. ChooseRestoreCut() shortens this list again.
+  *tier.mutable_pointer()->mutable_recent_epochs() = found->root.epochs();
   partition.result->set_is_in_bucket(true);
   partition.result->set_log_start_offset(found->root.log_start());
   partition.result->set_log_end_offset(found->root.end());

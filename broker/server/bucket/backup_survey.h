@@ -12,7 +12,8 @@ namespace conclave::broker {
 
 // Finds the newest uploaded manifest of each partition in `request.backup`, and adds pointers to
 // these manifests to `request`. Returns a summary of what a restore into the cluster of `image`
-// would recover. The references must outlive the future.
+// would recover. The pointers list all leader epochs, until ChooseRestoreCut() has used them. The
+// references must outlive the future.
 Future<absl::StatusOr<v1::SetBucketResponse>> SurveyBackup(bucket::BucketClient& client,
                                                            const MetadataImage& image,
                                                            v1::ReportBucketRequest& request);

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -13,6 +14,7 @@
 #include "absl/strings/str_cat.h"
 #include "broker/bucket/cut_history.h"
 #include "broker/bucket/cut_objects.h"
+#include "broker/bucket/format/extents.h"
 #include "broker/coordinator/key_partition.h"
 #include "common/base/error/coroutine_macros.h"
 #include "common/base/error/error.h"
@@ -55,18 +57,36 @@ void UndoDeletions(int64_t start_at_cut, v1::TierPointer& pointer,
   restored.set_log_start_offset(start);
 }
 
-// Lowers the saved offsets of groups if an unclean election or a link has truncated the partition
-// since the backup saved them. The groups would otherwise skip the new records at these offsets.
-void FollowTruncation(const v1::TierRecord& tier, v1::BackupCut::Topic& topic) {
+// Returns where the records of `epoch` end in the bucket, if that is below `offset`. The log has
+// then lost the records that a reader had got between the two offsets.
+std::optional<Offset> FindTruncation(const v1::TierPointer& pointer, int32_t epoch,
+                                     int64_t offset) {
+  const std::optional<Offset> end = StartOfEpochAfter(pointer, LeaderEpoch(epoch));
+  return end && end->value() < offset ? end : std::nullopt;
+}
+
+// Lowers the saved offsets of groups if an unclean election or a link has truncated the partition.
+// The groups would otherwise skip the new records at these offsets. The leader epoch of the cut
+// reveals a truncation after the cut. The epoch of a position also reveals an earlier one, which a
+// stopped group had not noticed yet.
+void FollowTruncations(const v1::TierRecord& tier, v1::BackupCut::Topic& topic) {
   const int32_t index = tier.partition();
-  if (index >= std::min(topic.leader_epochs_size(), topic.ends_size())) return;
-  const auto end = StartOfEpochAfter(tier.pointer(), LeaderEpoch(topic.leader_epochs(index)));
-  if (!end || (topic.ends(index) >= 0 && topic.ends(index) <= end->value())) return;
+  std::optional<Offset> after_cut;
+  if (index < std::min(topic.leader_epochs_size(), topic.ends_size()))
+    after_cut = FindTruncation(tier.pointer(), topic.leader_epochs(index),
+                               topic.ends(index) < 0 ? INT64_MAX : topic.ends(index));
   for (v1::GroupPositions& group : *topic.mutable_groups()) {
     for (auto& position : *group.mutable_positions()) {
       if (position.partition() != index) continue;
-      position.set_offset(std::min(position.offset(), end->value()));
-      position.clear_progress_checksum();
+      std::optional<Offset> unnoticed;
+      if (position.has_leader_epoch())
+        unnoticed = FindTruncation(tier.pointer(), position.leader_epoch(),
+                                   std::max(position.offset(), position.end_offset()));
+      for (const std::optional<Offset>& end : {after_cut, unnoticed}) {
+        if (!end) continue;
+        position.set_offset(std::min(position.offset(), end->value()));
+        position.clear_progress_checksum();
+      }
     }
   }
 }
@@ -88,6 +108,9 @@ void FitCutToTopic(const v1::RestoredTopic& restored, bool has_later_group,
         gaps.insert(index);
       position.set_offset(
           std::clamp(position.offset(), log.log_start_offset(), log.log_end_offset()));
+      position.clear_end_offset();
+      // The epoch may end below the log start, and would then lead a consumer out of the log.
+      if (position.offset() == log.log_start_offset()) position.clear_leader_epoch();
     }
   }
   for (const int32_t index : gaps)
@@ -156,7 +179,7 @@ void ApplyRestoreCut(v1::BackupCut cut, const std::map<std::string, int>& later_
       const int32_t index = tier->second->partition();
       UndoDeletions(StartAtCut(topic, index), *tier->second->mutable_pointer(),
                     *restored.mutable_partitions(index));
-      FollowTruncation(*tier->second, topic);
+      FollowTruncations(*tier->second, topic);
     }
     topic.clear_leader_epochs();
     topic.clear_ends();
@@ -164,6 +187,8 @@ void ApplyRestoreCut(v1::BackupCut cut, const std::map<std::string, int>& later_
     FitCutToTopic(restored, later_groups.contains(id) && later_groups.at(id) > topic.groups_size(),
                   topic, response);
   }
+  for (v1::TierRecord& tier : *request.mutable_tiers())
+    bucket::KeepOnlyRecentEpochs(*tier.mutable_pointer());
   if (cut.has_unix_ms()) response.mutable_cut()->set_unix_ms(cut.unix_ms());
   response.mutable_cut()->set_omitted_groups(cut.omitted_groups());
   *request.mutable_cut() = std::move(cut);

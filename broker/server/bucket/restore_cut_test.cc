@@ -25,13 +25,29 @@ class RestoreCutTest : public testing::Test {
   }
 
   void StoreOffset(int64_t offset, int64_t end) {
+    v1::GroupPositions::Position position;
+    position.set_offset(offset);
+    StorePosition(position, end, /*epoch=*/3);
+  }
+
+  void StorePosition(const v1::GroupPositions::Position& position, int64_t end, int32_t epoch) {
     v1::BackupCut cut;
     v1::BackupCut::Topic& topic = *cut.add_topics();
     topic.set_topic_id(id_);
     topic.add_ends(end);
-    topic.add_leader_epochs(3);
-    topic.add_groups()->add_positions()->set_offset(offset);
+    topic.add_leader_epochs(epoch);
+    *topic.add_groups()->add_positions() = position;
     Store(cut);
+  }
+
+  void AddEpoch(int32_t epoch, int64_t start) {
+    v1::TierEpoch& added = *pointer_.add_recent_epochs();
+    added.set_epoch(epoch);
+    added.set_start(start);
+  }
+
+  const v1::GroupPositions::Position& restored_position() const {
+    return request_.cut().topics(0).groups(0).positions(0);
   }
 
   // Returns the highest offset that the group may have.
@@ -68,6 +84,45 @@ TEST_F(RestoreCutTest, AGroupGoesBackToATruncationAfterTheCut) {
   EXPECT_EQ(Restore(), 80);
   later.set_start(50);
   EXPECT_EQ(Restore(), 50);
+}
+
+TEST_F(RestoreCutTest, AStoppedGroupGoesBackToATruncationLongBeforeTheCut) {
+  for (int32_t epoch = 2; epoch <= 30; ++epoch) AddEpoch(epoch, 20 + epoch);
+  v1::GroupPositions::Position position;
+  position.set_offset(80);
+  position.set_leader_epoch(1);
+  StorePosition(position, 90, /*epoch=*/30);
+  EXPECT_EQ(Restore(), 22);
+  EXPECT_EQ(restored_position().leader_epoch(), 1);
+  ASSERT_EQ(request_.tiers(0).pointer().recent_epochs_size(), 16);
+  EXPECT_EQ(request_.tiers(0).pointer().recent_epochs(15).epoch(), 30);
+  position.set_leader_epoch(30);
+  StorePosition(position, 90, /*epoch=*/30);
+  EXPECT_EQ(Restore(), 80);
+}
+
+TEST_F(RestoreCutTest, AQueueKeepsItsFinishedJobsOnlyIfTheLogStillHasThem) {
+  AddEpoch(2, 50);
+  v1::GroupPositions::Position position;
+  position.set_offset(20);
+  position.set_leader_epoch(1);
+  position.set_progress_checksum(7);
+  for (const int64_t end : {50, 51}) {
+    position.set_end_offset(end);
+    StorePosition(position, 90, /*epoch=*/2);
+    EXPECT_EQ(Restore(), 20);
+    EXPECT_EQ(restored_position().has_progress_checksum(), end == 50);
+  }
+}
+
+TEST_F(RestoreCutTest, AnEpochThatEndsBelowTheLogStartIsDropped) {
+  AddEpoch(2, 5);
+  v1::GroupPositions::Position position;
+  position.set_offset(80);
+  position.set_leader_epoch(1);
+  StorePosition(position, 90, /*epoch=*/2);
+  EXPECT_EQ(Restore(), 10);
+  EXPECT_FALSE(restored_position().has_leader_epoch());
 }
 
 TEST_F(RestoreCutTest, TakesTheNewestCutThatTheRecordsHaveReached) {

@@ -53,6 +53,7 @@ std::optional<RestoredEnd> BucketState::RestoredEndOf(const PartitionId& id,
   end.group_offset = Offset(record.cut_starts(index));
   if (const auto* position = FindPositionAtCut(record, group, index)) {
     end.group_offset = Offset(position->offset());
+    if (position->has_leader_epoch()) end.group_epoch = LeaderEpoch(position->leader_epoch());
     if (position->has_progress_checksum()) end.progress_checksum = position->progress_checksum();
   }
   return end;

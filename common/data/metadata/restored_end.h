@@ -22,6 +22,8 @@ struct RestoredEnd {
   // The number of restored partitions of the topic.
   int32_t partitions = 0;
   Offset log_start = {};
+  // The leader epoch that belongs to `group_offset`; -1 if it is unknown.
+  LeaderEpoch group_epoch{-1};
 };
 
 }  // namespace conclave
