@@ -151,15 +151,29 @@ std::vector<RecordRange> SharePartition::HeldBy(SessionId session) const {
   return held;
 }
 
-std::optional<Offset> SharePartition::NextRead(const Fetch& fetch, Now now) const {
+std::optional<Offset> SharePartition::NextRead(const Fetch& fetch, Now now, Offset lowest) const {
   if (Allowance(fetch, now) <= 0) return std::nullopt;
   for (const bool suspects : {true, false}) {
-    const auto retry = records_.FindRetry(RetriesFor(fetch.session, suspects, now));
+    const auto retry = records_.FindRetry(RetriesFor(fetch.session, suspects, now), lowest);
     // The high watermark of a new leader may still be below a record that was delivered.
     if (retry && retry->offsets.begin < readable_.end) return retry->offsets.begin;
   }
   if (end_.offset >= readable_.end || is_full()) return std::nullopt;
   return end_.offset;
+}
+
+std::optional<Offset> SharePartition::FirstRetry(SessionId session, Offset lowest, Now now) const {
+  Offset first = readable_.end;
+  for (const bool suspects : {true, false}) {
+    if (const auto retry = records_.FindRetry(RetriesFor(session, suspects, now), lowest))
+      first = std::min(first, retry->offsets.begin);
+  }
+  return first < readable_.end ? std::optional(first) : std::nullopt;
+}
+
+bool SharePartition::IsWaiting(Offset offset) const {
+  const auto retry = records_.Find(Stage::kAvailable, offset);
+  return offset >= end_.offset || (retry && retry->offsets.begin == offset);
 }
 
 std::vector<Delivery> SharePartition::Acquire(const Fetch& fetch, std::span<const LogBatch> read,
@@ -234,10 +248,10 @@ void SharePartition::StoreLocks() {
     updates_.RequestUpdate();
 }
 
-std::vector<SharePartition::DeadLetters> SharePartition::PendingDeadLetters(
-    int64_t max_records) const {
+std::vector<SharePartition::DeadLetters> SharePartition::PendingDeadLetters(int64_t max_records,
+                                                                            Offset lowest) const {
   std::vector<DeadLetters> letters;
-  for (auto range = records_.Find(Stage::kArchiving); range && max_records > 0;
+  for (auto range = records_.Find(Stage::kArchiving, lowest); range && max_records > 0;
        range = records_.Find(Stage::kArchiving, range->offsets.end)) {
     // Until the decision is stored, the next leader could deliver the record again.
     if (!updates_.IsStored(range->state.stored_by)) continue;

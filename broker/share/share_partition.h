@@ -84,7 +84,13 @@ class SharePartition {
   bool HoldsRecords(SessionId session) const { return records_.CountHeldBy(session) > 0; }
 
   // Returns the offset from which the driver should read for the fetch; nullopt if it must wait.
-  std::optional<Offset> NextRead(const Fetch& fetch, Now now) const;
+  // Retries below `lowest` are left out.
+  std::optional<Offset> NextRead(const Fetch& fetch, Now now, Offset lowest = Offset()) const;
+  // Returns the first retry at or after `lowest` that the session may get. Unlike NextRead(), it
+  // does not prefer suspects.
+  std::optional<Offset> FirstRetry(SessionId session, Offset lowest, Now now) const;
+  // Returns true if the record is new, or available for a retry.
+  bool IsWaiting(Offset offset) const;
   // Locks records of `read`, and returns them in ascending order. If the result is empty, call
   // NextRead() again.
   std::vector<Delivery> Acquire(const Fetch& fetch, std::span<const LogBatch> read, Now now);
@@ -105,8 +111,9 @@ class SharePartition {
   void UpdateStored(UpdateNumber number) { updates_.Stored(number); }
 
   // Returns at most `max_records` records that need a dead letter. Later calls return the same
-  // records, until the driver calls DeadLettersCommitted() for them.
-  std::vector<DeadLetters> PendingDeadLetters(int64_t max_records) const;
+  // records, until the driver calls DeadLettersCommitted() for them. Records below `lowest` are
+  // left out.
+  std::vector<DeadLetters> PendingDeadLetters(int64_t max_records, Offset lowest = Offset()) const;
   void DeadLettersCommitted(OffsetRange offsets);
 
   void Tick(Now now);

@@ -325,5 +325,19 @@ TEST_F(SharePartitionTest, AFailingWorkerGetsNewRecordsBeforeRetries) {
   EXPECT_EQ(Get(1, 1), "0-0x2");
 }
 
+TEST_F(SharePartitionTest, TheDriverCanPassOverRetriesThatItCannotRead) {
+  Lead({}, 10);
+  EXPECT_EQ(Get(1, 6), "0-5x1");
+  Confirm(1, 1, 3, kRelease);
+  const SharePartition::Fetch fetch{SessionId(1), 1};
+  EXPECT_EQ(partition_->NextRead(fetch, now_), Offset(1));
+  EXPECT_EQ(partition_->NextRead(fetch, now_, Offset(2)), Offset(2));
+  EXPECT_EQ(partition_->NextRead(fetch, now_, Offset(3)), Offset(6));
+  EXPECT_EQ(partition_->FirstRetry(SessionId(1), Offset(2), now_), Offset(2));
+  EXPECT_EQ(partition_->FirstRetry(SessionId(1), Offset(3), now_), std::nullopt);
+  for (const int64_t offset : {0, 3}) EXPECT_FALSE(partition_->IsWaiting(Offset(offset)));
+  for (const int64_t offset : {2, 6}) EXPECT_TRUE(partition_->IsWaiting(Offset(offset)));
+}
+
 }  // namespace
 }  // namespace conclave::share

@@ -400,6 +400,47 @@ class BucketTest(unittest.TestCase):
         taken = cluster.must("consume", "t", "--share-group", "q", "--count", end - first)
         self.assertEqual(sorted(taken.split()), values(first, end))
 
+    def test_jobs_in_a_lost_object_hold_up_no_other_job(self):
+        cluster = self.start()
+        cluster.must("queue", "create", "q", "--attempts", 5, "--retry-delay", "1h")
+        cluster.must("topic", "alter", "q", *(word for config in TIERED for word in ("--set", config)))
+        worker = subprocess.Popen([CONCLAVE, "--bootstrap", cluster.bootstrap, "queue", "work", "q", "--exec",
+                                   "read job; case $job in retry) exit 1;; bad*) exit 65;; esac"])
+        self.addCleanup(worker.wait)
+        self.addCleanup(worker.kill)
+
+        def queue():
+            return cluster.json("group", "describe", "q")["groups"][0]["queue"]
+
+        def expect(**numbers):
+            wait_until(lambda: numbers.items() <= queue().items(), f"the queue has {numbers}")
+        cluster.must("produce", "q", stdin="bad1")
+        expect(dead_letters=1)
+        # The letter of the next bad job waits, because its topic refuses it.
+        cluster.must("topic", "alter", "q-dead", "--set", "errors.deadletterqueue.group.enable=false")
+        cluster.must("produce", "q", stdin="retry\nbad2")
+        expect(delayed=1, archiving=1)
+        cluster.must("bucket", "flush")
+        [topic] = cluster.json("topic", "describe", "q")["topics"]
+        lost = glob.glob(f"{self.directory}/topics/{topic['id']}/0/records/*")
+        self.produce(cluster, "q", 0, 50)
+        expect(accepted=50)
+        self.wait_until_only_in_bucket(cluster, "q", 3)
+        for path in lost:
+            os.remove(path)
+        cluster.kill_nodes()
+        cluster.restart("--all")
+        cluster.must("topic", "alter", "q-dead", "--set", "errors.deadletterqueue.group.enable=true")
+        cluster.must("config", "set", "--group", "q", "share.retry.backoff.ms=0", "share.retry.backoff.max.ms=1")
+        wait_until(lambda: "offset 1 of q-0 waits" in cluster.must("queue", "describe", "q"), "the reason is shown")
+        cluster.must("produce", "q", stdin="new\nbad3")
+        expect(accepted=51, dead_letters=2, waiting=1, archiving=1)
+        wait_until(lambda: "offset 2 of q-0 waits" in queue()["dead_letter_problem"], "the letter's reason is shown")
+        worker.terminate()
+        worker.wait()
+        cluster.must("topic", "delete-records", "q", "--partition", 0, "--before", 3)
+        expect(waiting=0, read_problem="")
+
     def test_damage_stays_known_until_its_records_are_given_up(self):
         cluster = self.start(brokers=2)
         self.create(cluster, "t", replicas=2)

@@ -29,6 +29,7 @@ ShareProgress::ShareProgress(const v1::DescribeShareOffsetsResponse& response)
       sum_.set_oldest_age_ms(std::max(sum_.oldest_age_ms(), each.oldest_age_ms()));
     if (sum_.dead_letter_problem().empty())
       sum_.set_dead_letter_problem(each.dead_letter_problem());
+    if (sum_.read_problem().empty()) sum_.set_read_problem(each.read_problem());
   }
 }
 

@@ -18,7 +18,9 @@ namespace conclave::broker {
 void DeadLetterWriter::Advance(const Replica& source) {
   if (state_.counts().archiving == 0) {
     read_.reset();
+    bucket_read_.reset();
     refused_.clear();
+    read_problem_.clear();
     return problem_.clear();
   }
   if (is_writing_ || (failures_ > 0 && context_.Now().mono < next_attempt_)) return;
@@ -51,7 +53,6 @@ absl::StatusOr<const Topic*> DeadLetterWriter::FindTarget(const Replica& source)
 }
 
 absl::Status DeadLetterWriter::WriteNext(const Replica& source) {
-  constexpr size_t kReadBytes = 256 << 10;
   ASSIGN_OR_RETURN(const Topic* const target, FindTarget(source));
   const TopicConfig settings = ResolveTopicConfig(target->configs, /*replicas=*/1);
   const int64_t max_bytes = settings.max_message_bytes;
@@ -63,27 +64,13 @@ absl::Status DeadLetterWriter::WriteNext(const Replica& source) {
   // A deleted record gets a dead letter without contents.
   if (const Offset start = source.reader().start(); std::exchange(log_start_, start) != start)
     refused_.erase(refused_.begin(), refused_.lower_bound(start));
-  const std::optional<Offset> next = NextOffset();
+  ASSIGN_OR_RETURN(const std::optional<Next> next, ReadNext(source));
   if (!next) return absl::OkStatus();
-  const Offset from = *next;
-  std::optional<absl::StatusOr<ShareReadResult>> run;
-  if (config_.copies_dead_records && from >= source.reader().start()) {
-    if (read_ == nullptr) {
-      read_ = std::make_unique<ShareRecordReader>(
-          context_.fetch,
-          ShareRecordReader::Options{source.id(), group_, from, kReadBytes, /*decode=*/true},
-          on_change_);
-    }
-    run = read_->Poll();
-    if (!run) return absl::OkStatus();
-    RETURN_IF_ERROR(run->status());
-  }
-  read_.reset();
   const Topic* origin = context_.image.FindTopicById(source.id().topic);
   DeadLetterBatch batch({group_, source.topic(), source.id().index,
                          origin != nullptr && AcceptsDeadLetters(origin->configs)},
                         target->name, max_bytes, context_.Now().wall, codec);
-  Fill(batch, source, run ? &**run : nullptr);
+  Fill(batch, source, *next);
   // The topic has refused the records, or many earlier ones have failed during the read.
   if (batch.offsets().empty()) {
     on_change_();
@@ -98,9 +85,64 @@ absl::Status DeadLetterWriter::WriteNext(const Replica& source) {
   return absl::OkStatus();
 }
 
-std::optional<Offset> DeadLetterWriter::NextOffset() const {
+absl::StatusOr<std::optional<DeadLetterWriter::Next>> DeadLetterWriter::ReadNext(
+    const Replica& source) {
+  std::optional<Offset> from = NextOffset(Offset());
+  if (!from) return std::nullopt;
+  if (!config_.copies_dead_records || *from < source.reader().start()) {
+    read_.reset();
+    bucket_read_.reset();
+    return Next{*from, std::nullopt};
+  }
+  if (*from < source.reader().local_start()) {
+    if (std::optional<Next> next = ReadNextFromBucket(source)) return next;
+    from = NextOffset(source.reader().local_start());
+    if (!from) return std::nullopt;
+  }
+  if (read_ == nullptr) read_ = StartRead(source, *from);
+  auto run = read_->Poll();
+  if (!run) return std::nullopt;
+  read_.reset();
+  RETURN_IF_ERROR(run->status());
+  return Next{*from, **std::move(run)};
+}
+
+std::optional<DeadLetterWriter::Next> DeadLetterWriter::ReadNextFromBucket(const Replica& source) {
+  if (bucket_read_ == nullptr) {
+    const std::optional<Offset> from =
+        bucket_order_.Next([this](Offset lowest) { return NextOffset(lowest); },
+                           source.reader().local_start(), context_.Now().mono);
+    if (!from) return std::nullopt;
+    bucket_read_from_ = *from;
+    bucket_read_ = StartRead(source, *from);
+  }
+  auto run = bucket_read_->Poll();
+  if (!run) return std::nullopt;
+  bucket_read_.reset();
+  if (run->ok()) return Next{bucket_read_from_, **std::move(run)};
+  LOG_IF(WARNING, read_problem_.empty())
+      << "the share group " << Printable(group_)
+      << " cannot read the original of a dead letter: " << Describe(run->status());
+  unreadable_ = bucket_read_from_;
+  read_problem_ = absl::StrCat("offset ", unreadable_.value(), " of ", source.name(),
+                               " waits: ", run->status().message());
+  bucket_order_.OnFailed(unreadable_);
+  on_change_();
+  return std::nullopt;
+}
+
+std::unique_ptr<ShareRecordReader> DeadLetterWriter::StartRead(const Replica& source,
+                                                               Offset from) const {
+  constexpr size_t kReadBytes = 256 << 10;
+  return std::make_unique<ShareRecordReader>(
+      context_.fetch,
+      ShareRecordReader::Options{source.id(), group_, from, kReadBytes, /*decode=*/true},
+      on_change_);
+}
+
+std::optional<Offset> DeadLetterWriter::NextOffset(Offset lowest) const {
   if (state_.counts().archiving == std::ssize(refused_)) return std::nullopt;
-  for (const auto& letters : state_.PendingDeadLetters(std::ssize(refused_) + 1)) {
+  for (const auto& letters : state_.PendingDeadLetters(std::ssize(refused_) + 1, lowest)) {
     for (Offset offset = letters.offsets.begin; offset < letters.offsets.end; ++offset) {
       if (!refused_.contains(offset)) return offset;
     }
@@ -108,19 +150,20 @@ std::optional<Offset> DeadLetterWriter::NextOffset() const {
   return std::nullopt;
 }
 
-void DeadLetterWriter::Fill(DeadLetterBatch& batch, const Replica& source,
-                            const ShareReadResult* run) {
+void DeadLetterWriter::Fill(DeadLetterBatch& batch, const Replica& source, const Next& next) {
+  const std::optional<ShareReadResult>& run = next.run;
   constexpr int64_t kMaxLetters = 1000;
   const absl::Status missing =
       absl::NotFoundError(config_.copies_dead_records
                               ? "Retention or compaction has deleted the record."
                               : "The group has errors.deadletterqueue.copy.record.enable=false.");
-  for (const auto& letters : state_.PendingDeadLetters(kMaxLetters + std::ssize(refused_))) {
+  for (const auto& letters :
+       state_.PendingDeadLetters(kMaxLetters + std::ssize(refused_), next.from)) {
     for (Offset offset = letters.offsets.begin; offset < letters.offsets.end; ++offset) {
       if (refused_.contains(offset)) continue;
       absl::StatusOr<const v1::Record*> original = missing;
       if (config_.copies_dead_records && offset >= source.reader().start()) {
-        if (run == nullptr || !run->Contains(offset)) continue;
+        if (!run || !run->Contains(offset)) continue;
         if (!run->decode_error().ok()) original = run->decode_error();
         for (const v1::Record* record : run->RecordsOf({offset, offset + 1})) original = record;
       }
@@ -142,7 +185,10 @@ void DeadLetterWriter::OnWritten(const std::vector<Offset>& offsets,
   if (const absl::Status written = StatusFromError(response->partitions(0).error()); !written.ok())
     return Fail(written);
   problem_.clear();
-  for (const Offset offset : offsets) state_.DeadLettersCommitted({offset, offset + 1});
+  for (const Offset offset : offsets) {
+    state_.DeadLettersCommitted({offset, offset + 1});
+    if (offset == unreadable_) read_problem_.clear();
+  }
   on_change_();
 }
 

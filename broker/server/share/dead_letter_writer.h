@@ -14,6 +14,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/partition/replica/replica.h"
+#include "broker/server/share/bucket_read_order.h"
 #include "broker/server/share/dead_letter_batch.h"
 #include "broker/server/share/share_context.h"
 #include "broker/server/share/share_read_result.h"
@@ -30,7 +31,8 @@
 namespace conclave::broker {
 
 // Writes the dead letters of one share partition, with one request at a time. After an error it
-// tries again, so a record may get two dead letters.
+// tries again, so a record may get two dead letters. A letter whose original is only in the bucket
+// holds up no other letter.
 //
 // Not thread-safe; use it on the shard's executor.
 class DeadLetterWriter {
@@ -56,17 +58,28 @@ class DeadLetterWriter {
   void Advance(const Replica& source);
   // Returns why some dead letters cannot be written; empty if all can.
   const std::string& problem() const {
-    return problem_.empty() && !refused_.empty() ? refused_.begin()->second : problem_;
+    if (!problem_.empty()) return problem_;
+    return refused_.empty() ? read_problem_ : refused_.begin()->second;
   }
 
  private:
+  // The offset of the first letter to write, and the originals from there on, if it needs one.
+  struct Next {
+    Offset from;
+    std::optional<ShareReadResult> run;
+  };
+
   absl::Status WriteNext(const Replica& source);
+  // These two methods return nullopt if no letter is ready.
+  absl::StatusOr<std::optional<Next>> ReadNext(const Replica& source);
+  std::optional<Next> ReadNextFromBucket(const Replica& source);
+  std::unique_ptr<ShareRecordReader> StartRead(const Replica& source, Offset from) const;
   absl::StatusOr<const Topic*> FindTarget(const Replica& source) const;
   // Adds pending dead letters to `batch`. Skips those whose original record is needed but is not in
-  // the read result `run`, which may be nullptr.
-  void Fill(DeadLetterBatch& batch, const Replica& source, const ShareReadResult* run);
-  // Returns the first pending dead letter that the topic has not refused.
-  std::optional<Offset> NextOffset() const;
+  // `next`.
+  void Fill(DeadLetterBatch& batch, const Replica& source, const Next& next);
+  // Returns the first pending dead letter at or after `lowest` that the topic has not refused.
+  std::optional<Offset> NextOffset(Offset lowest) const;
   void OnWritten(const std::vector<Offset>& offsets,
                  const absl::StatusOr<v1::ProduceResponse>& response);
   void Fail(const absl::Status& why);
@@ -77,6 +90,13 @@ class DeadLetterWriter {
   share::SharePartition& state_;
   const std::function<void()> on_change_;
   std::unique_ptr<ShareRecordReader> read_;
+  std::unique_ptr<ShareRecordReader> bucket_read_;
+  Offset bucket_read_from_;
+  BucketReadOrder bucket_order_;
+  // The offset and the description of the last failed read from the bucket, while that letter
+  // waits.
+  Offset unreadable_;
+  std::string read_problem_;
   std::string approved_topic_;
   bool is_writing_ = false;
   // The number of failed attempts. After each failure, the writer pauses and chooses the next

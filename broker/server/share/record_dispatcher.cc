@@ -5,6 +5,7 @@
 #include <span>
 #include <string>
 
+#include "absl/strings/str_cat.h"
 #include "broker/server/share/share_credit.h"
 #include "broker/share/acknowledgement.h"
 #include "broker/share/record_acquisition.h"
@@ -38,6 +39,7 @@ void RecordDispatcher::Dispatch(const Replica& leader, share::Now now) {
     return events_.on_failure(failure_->second);
   // Below the minimum ISR, the replicas cannot confirm the leadership.
   if (state_.counts().waiting > 0 && leader.leader()->HasMinimumIsr()) ServeWaiting(leader, now);
+  if (!problem_.empty() && !state_.IsWaiting(unreadable_)) problem_.clear();
   seen_high_watermark_ = leader.high_watermark();
   runs_.Trim();
   if (!unconfirmed_.empty()) ConfirmLeadership();
@@ -63,23 +65,61 @@ void RecordDispatcher::ServeWaiting(const Replica& leader, share::Now now) {
 absl::StatusOr<RecordDispatcher::Turn> RecordDispatcher::Serve(share::SessionId session,
                                                                const Replica& leader,
                                                                share::Now now) {
-  const std::optional<Offset> from = state_.NextRead({session, /*max_records=*/1}, now);
+  using enum ShareReadCache::Purpose;
+  std::optional<Offset> from = state_.NextRead({session, /*max_records=*/1}, now);
   if (!from) return Turn::kMustWait;
   ShareDeliveryTarget& receiver = *members_.Find(session)->receiver;
   const auto demand = receiver.DemandFor(id_, state_.counts().waiting);
   if (!demand) return Turn::kWantsNothing;
   RETURN_IF_ERROR(receiver.CheckAccess(id_));
+  const Offset bucket_end = std::min(leader.reader().local_start(), state_.end_offset());
+  if (*from < bucket_end) {
+    const Turn turn = ServeFromBucket(session, *demand, bucket_end, leader, now);
+    if (turn != Turn::kMustWait) return turn;
+    from = state_.NextRead({session, /*max_records=*/1}, now, bucket_end);
+    if (!from) return Turn::kMustWait;
+  }
   if (now.mono < next_read_) RETURN_IF_ERROR(read_error_);
-  const auto run = runs_.Find(*from, demand->decode, /*is_retry=*/*from < state_.end_offset());
+  const absl::StatusOr<Turn> turn = ReadAndLock(
+      session, *demand, *from, *from < state_.end_offset() ? kRetry : kNewRecords, leader, now);
+  if (turn.ok()) return *turn;
+  next_read_ = now.mono + Duration::Milliseconds(500);
+  return read_error_ = turn.status();
+}
+
+RecordDispatcher::Turn RecordDispatcher::ServeFromBucket(share::SessionId session,
+                                                         const ShareDeliveryTarget::Demand& demand,
+                                                         Offset end, const Replica& leader,
+                                                         share::Now now) {
+  const std::optional<Offset> from = bucket_order_.Next(
+      [&](Offset lowest) { return state_.FirstRetry(session, lowest, now); }, end, now.mono);
+  if (!from) return Turn::kMustWait;
+  const absl::StatusOr<Turn> turn =
+      ReadAndLock(session, demand, *from, ShareReadCache::Purpose::kRetryFromBucket, leader, now);
+  if (turn.ok()) return *turn;
+  // An error would remove the member from the partition, so only problem() reports this one.
+  bucket_order_.OnFailed(*from);
+  events_.on_change();
+  return Turn::kMustWait;
+}
+
+absl::StatusOr<RecordDispatcher::Turn> RecordDispatcher::ReadAndLock(
+    share::SessionId session, const ShareDeliveryTarget::Demand& demand, Offset from,
+    ShareReadCache::Purpose purpose, const Replica& leader, share::Now now) {
+  const auto run = runs_.Find(from, demand.decode, purpose);
   if (!run.ok()) {
-    next_read_ = now.mono + Duration::Milliseconds(500);
-    return read_error_ = run.status();
+    const bool is_first = problem_.empty();
+    unreadable_ = from;
+    problem_ = absl::StrCat("offset ", from.value(), " of ", leader.name(),
+                            " waits: ", run.status().message());
+    LOG_IF(WARNING, is_first) << "a share group cannot get a record: " << problem_;
+    return run.status();
   }
   if (*run == nullptr) {
-    receiver.OnReadPending(id_);
+    members_.Find(session)->receiver->OnReadPending(id_);
     return Turn::kMustWait;
   }
-  if ((*run)->decode_error().ok()) return Lock(session, *demand, **run, *from, leader, now);
+  if ((*run)->decode_error().ok()) return Lock(session, demand, **run, from, leader, now);
   RejectUndecodable(session, **run, leader, now);
   return Turn::kServed;
 }
@@ -109,8 +149,8 @@ RecordDispatcher::Turn RecordDispatcher::Lock(share::SessionId session,
   if (read.empty()) return Turn::kWantsNothing;
   // The read may have had only offsets without a record.
   if (acquired.empty())
-    return state_.NextRead({session, /*max_records=*/1}, now) == from ? Turn::kMustWait
-                                                                      : Turn::kServed;
+    return state_.NextRead({session, /*max_records=*/1}, now, from) == from ? Turn::kMustWait
+                                                                            : Turn::kServed;
   AddAcquired(run, acquired, locked);
   leader.traffic().CountSent(locked.bytes);
   // These records were appended after the member had asked, and the replicas have acknowledged them

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -11,6 +12,7 @@
 #include "absl/status/statusor.h"
 #include "broker/partition/leadership/leadership.h"
 #include "broker/partition/replica/replica.h"
+#include "broker/server/share/bucket_read_order.h"
 #include "broker/server/share/share_context.h"
 #include "broker/server/share/share_delivery_target.h"
 #include "broker/server/share/share_partition_members.h"
@@ -31,6 +33,8 @@ namespace conclave::broker {
 // A leader that has been replaced must deliver nothing, because a member may already have accepted
 // the same records at the new leader. Records are therefore sent only after the replicas have
 // confirmed the leadership.
+//
+// A retry that is only in the bucket holds up no other record, even if its read hangs or fails.
 //
 // Not thread-safe; use it on the shard's executor.
 class RecordDispatcher {
@@ -59,12 +63,21 @@ class RecordDispatcher {
   // Tries once to lock records for each waiting member.
   void Dispatch(const Replica& leader, share::Now now);
   void DropUnusedRuns() { runs_.DropUnused(); }
+  // Returns why a waiting record cannot be read; empty if no such record is known.
+  const std::string& problem() const { return problem_; }
 
  private:
   enum class Turn { kMustWait, kServed, kWantsNothing };
 
   void ServeWaiting(const Replica& leader, share::Now now);
   absl::StatusOr<Turn> Serve(share::SessionId session, const Replica& leader, share::Now now);
+  // Serves a retry below `end`, which only the bucket has. Returns kMustWait if none is ready.
+  Turn ServeFromBucket(share::SessionId session, const ShareDeliveryTarget::Demand& demand,
+                       Offset end, const Replica& leader, share::Now now);
+  absl::StatusOr<Turn> ReadAndLock(share::SessionId session,
+                                   const ShareDeliveryTarget::Demand& demand, Offset from,
+                                   ShareReadCache::Purpose purpose, const Replica& leader,
+                                   share::Now now);
   Turn Lock(share::SessionId session, const ShareDeliveryTarget::Demand& demand,
             const ShareReadResult& run, Offset from, const Replica& leader, share::Now now);
   void RejectUndecodable(share::SessionId session, const ShareReadResult& run,
@@ -88,6 +101,10 @@ class RecordDispatcher {
   // After a failed read, the dispatcher reports this error until `next_read_`.
   absl::Status read_error_;
   MonotonicTime next_read_;
+  BucketReadOrder bucket_order_;
+  // The offset and the description of the last failed read, while that record waits.
+  Offset unreadable_;
+  std::string problem_;
   bool has_logged_rejection_ = false;
 };
 

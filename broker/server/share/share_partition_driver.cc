@@ -157,6 +157,7 @@ void SharePartitionDriver::Inspect(share::ClaimId claim, int max_locks,
   description.set_archiving(counts.archiving);
   *description.mutable_totals() = share::ToProto(state_->totals());
   description.set_dead_letter_problem(dead_letters_->problem());
+  description.set_read_problem(dispatcher_->problem());
   description.set_is_full(state_->is_full());
   for (auto range = state_->FindLock(Offset()); range && description.locks_size() < max_locks;
        range = state_->FindLock(range->offsets.end)) {

@@ -7,26 +7,29 @@
 namespace conclave::broker {
 
 absl::StatusOr<const ShareReadResult*> ShareReadCache::Find(Offset from, bool decode,
-                                                            bool is_retry) {
+                                                            Purpose purpose) {
   constexpr size_t kBatchBytes = 1 << 20;
   constexpr size_t kRecordBytes = 256 << 10;
   constexpr size_t kRetryRecordBytes = 32 << 10;
   for (auto& [kind, each] : slots_) {
     FinishRead(each);
     if (kind.first != decode || !each.run || !each.run->Contains(from)) continue;
-    each.was_used = true;
+    each.was_used = each.was_returned = true;
     return &*each.run;
   }
-  Slot& slot = slots_[{decode, is_retry}];
+  Slot& slot = slots_[{decode, purpose}];
   if (!slot.read && slot.error.ok()) {
     Drop(slot);
     options_.from = from;
     options_.decode = decode;
-    options_.max_bytes = !decode ? kBatchBytes : is_retry ? kRetryRecordBytes : kRecordBytes;
+    options_.max_bytes = !decode                           ? kBatchBytes
+                         : purpose == Purpose::kNewRecords ? kRecordBytes
+                                                           : kRetryRecordBytes;
     slot.read.emplace(context_.fetch, options_, on_change_);
     FinishRead(slot);
   }
   RETURN_IF_ERROR(std::exchange(slot.error, absl::OkStatus()));
+  slot.was_returned = slot.run.has_value();
   return slot.run ? &*slot.run : nullptr;
 }
 
@@ -50,6 +53,7 @@ void ShareReadCache::Trim() {
 
 void ShareReadCache::DropUnused() {
   for (auto& [kind, slot] : slots_) {
+    if (kind.second == Purpose::kRetryFromBucket && !slot.was_returned) continue;
     if (!std::exchange(slot.was_used, false)) Drop(slot);
   }
 }

@@ -47,6 +47,7 @@ Json ShareNumbersToJson(const v1::SharePartitionDescription& numbers) {
           {"discarded", numbers.totals().discarded()},
           {"deleted_unread", numbers.totals().deleted()},
           {"dead_letter_problem", numbers.dead_letter_problem()},
+          {"read_problem", numbers.read_problem()},
           {"error", status.ok() ? Json() : Json(Describe(status))}};
 }
 
@@ -87,6 +88,11 @@ void PrintShareProgress(const ShareProgress& progress) {
     std::cout << "\nDead letters cannot be written (" << sum.archiving()
               << " waiting): " << Printable(sum.dead_letter_problem()) << '\n';
   }
+  if (!sum.read_problem().empty()) {
+    std::cout << "\nRecords cannot be read: " << Printable(sum.read_problem())
+              << "\nRun 'conclave cluster health'. If the records are lost for good, 'conclave "
+                 "topic delete-records' gives them up, with all earlier ones.\n";
+  }
   if (sum.totals().discarded() > 0) {
     std::cout << "\nDISCARDED: these records have failed while the group had no "
                  "errors.deadletterqueue.topic.name.\n";
@@ -115,6 +121,7 @@ std::string ShareListNote(const ShareProgress& progress) {
   add(sum.totals().deleted(), "deleted unread");
   if (sum.has_oldest_age_ms()) parts.push_back("oldest " + OldestAgeText(sum));
   if (!sum.dead_letter_problem().empty()) parts.push_back("cannot write dead letters");
+  if (!sum.read_problem().empty()) parts.push_back("cannot read records");
   if (progress.is_partial()) parts.push_back(progress.Note());
   return absl::StrJoin(parts, ", ");
 }

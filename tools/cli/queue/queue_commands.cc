@@ -115,6 +115,7 @@ std::vector<std::string> QueueRow(const QueueState& queue, const LetterCount& le
         absl::StrCat(queue.progress.is_partial() || !queue.progress.lag() ? ">=" : "", count));
   row.push_back(left.ok() ? absl::StrCat(*left) : "-");
   row.push_back(!sum.dead_letter_problem().empty() ? "cannot write dead letters"
+                : !sum.read_problem().empty()      ? "cannot read jobs"
                 : queue.settings.ok() && queue.DeadLetterTopic().empty() ? "discards failed jobs"
                                                                          : "");
   return row;
