@@ -3,6 +3,7 @@
 import glob
 import json
 import os
+import pathlib
 import shutil
 import subprocess
 import tempfile
@@ -368,17 +369,18 @@ class BucketTest(unittest.TestCase):
         old.must("bucket", "flush")
         [offsets] = old.json("topic", "describe", "__consumer_offsets")["topics"]
         old.close()
-        shutil.rmtree(f"{self.directory}/topics/{offsets['id']}")
+        shutil.rmtree(f"{self.directory}/topics/{offsets['topic_id']}")
         new = self.start(restore=("--restore", "--yes", "--exclude-from-cut", "__consumer_offsets"))
         self.check_restored(new)
         rest = new.must("consume", "t", "--share-group", "q", "--count", 60).split()
         self.assertEqual(sorted(taken + rest), values(0, 100))
 
     def test_stopped_groups_skip_nothing_after_an_unclean_election_and_a_restore(self):
-        old = self.start(brokers=2)
+        old = self.start(brokers=3)
         old.must("config", "set", "bucket.upload.interval.ms=1h")
         self.create(old, "t", ["remote.storage.enable=true", "min.insync.replicas=1",
                                "unclean.leader.election.enable=true"], replicas=2)
+        self.move(old, "t", [1, 2])
         self.produce(old, "t", 0, 5)
         old.must("bucket", "flush")
         self.read_in_groups(old, 0, 5)
@@ -404,8 +406,8 @@ class BucketTest(unittest.TestCase):
         cluster = self.start()
         cluster.must("queue", "create", "q", "--attempts", 5, "--retry-delay", "1h")
         cluster.must("topic", "alter", "q", *(word for config in TIERED for word in ("--set", config)))
-        worker = subprocess.Popen([CONCLAVE, "--bootstrap", cluster.bootstrap, "queue", "work", "q", "--exec",
-                                   "read job; case $job in retry) exit 1;; bad*) exit 65;; esac"])
+        worker = subprocess.Popen(cluster.command("queue", "work", "q", "--exec",
+                                                  "read job; case $job in retry) exit 1;; bad*) exit 65;; esac"))
         self.addCleanup(worker.wait)
         self.addCleanup(worker.kill)
 
@@ -421,8 +423,8 @@ class BucketTest(unittest.TestCase):
         cluster.must("produce", "q", stdin="retry\nbad2")
         expect(delayed=1, archiving=1)
         cluster.must("bucket", "flush")
-        [topic] = cluster.json("topic", "describe", "q")["topics"]
-        lost = glob.glob(f"{self.directory}/topics/{topic['id']}/0/records/*")
+        lost = [path for path in map(pathlib.Path, self.record_objects())
+                if any(job in path.read_bytes() for job in (b"bad1", b"retry", b"bad2"))]
         self.produce(cluster, "q", 0, 50)
         expect(accepted=50)
         self.wait_until_only_in_bucket(cluster, "q", 3)
@@ -438,8 +440,12 @@ class BucketTest(unittest.TestCase):
         wait_until(lambda: "offset 2 of q-0 waits" in queue()["dead_letter_problem"], "the letter's reason is shown")
         worker.terminate()
         worker.wait()
+        self.assertIn("--trust-copies", cluster.cli("queue", "redrive", "q", "--timeout", 5).stderr)
+        cluster.must("queue", "redrive", "q", "--trust-copies", "--timeout", 5)
+        self.assertEqual(cluster.must("consume", "q", "--partition", 0, "--offset", 55, "--exit-at-end").split(),
+                         ["bad1", "bad3"])
         cluster.must("topic", "delete-records", "q", "--partition", 0, "--before", 3)
-        expect(waiting=0, read_problem="")
+        expect(waiting=2, deleted_unread=1, read_problem="")
 
     def test_damage_stays_known_until_its_records_are_given_up(self):
         cluster = self.start(brokers=2)

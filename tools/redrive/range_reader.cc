@@ -56,12 +56,17 @@ absl::StatusOr<Offset> RangeReader::CheckPosition(const client::TopicPartition& 
 
 absl::StatusOr<std::vector<v1::Record>> RangeReader::Read(const client::TopicPartition& partition,
                                                           Bounds& range) {
+  return ReadWithin(session_.timeout(), partition, range);
+}
+
+absl::StatusOr<std::vector<v1::Record>> RangeReader::ReadWithin(
+    Duration timeout, const client::TopicPartition& partition, Bounds& range) {
   // Passing over this many records is cheaper than a new stream.
   constexpr int64_t kMaxGap = 1000;
   constexpr size_t kEnoughBytes = 8 << 20;
   size_t bytes = 0;
   Offset position = PositionIn(partition);
-  if (position < Offset(0) || position > range.begin ||
+  if (std::exchange(is_stuck_, false) || position < Offset(0) || position > range.begin ||
       range.begin.value() - position.value() > kMaxGap) {
     position = range.begin;
     session_.Run([&] {
@@ -69,10 +74,15 @@ absl::StatusOr<std::vector<v1::Record>> RangeReader::Read(const client::TopicPar
       session_.consumer().Seek(partition, client::StartAt::At(position));
     });
   }
-  const MonotonicTime deadline = session_.clock().Now() + session_.timeout();
+  const MonotonicTime deadline = session_.clock().Now() + timeout;
   std::vector<v1::Record> records;
   for (; position < range.end; position = std::max(position, PositionIn(partition))) {
-    if (session_.clock().Now() >= deadline) return ReadTimedOut(partition, position);
+    if (session_.clock().Now() >= deadline) {
+      has_timed_out_ = is_stuck_ = true;
+      // An unreadable record before the range does not matter. The second attempt seeks past it.
+      if (position < range.begin) return ReadWithin(timeout, partition, range);
+      return ReadTimedOut(partition, position);
+    }
     // One compressed batch can be very large, so each poll takes only one wanted record.
     const auto most = static_cast<size_t>(std::max<int64_t>(range.begin - position, 1));
     ASSIGN_OR_RETURN(const auto parts, session_.Poll(most, Duration::Milliseconds(200)));
@@ -92,7 +102,9 @@ absl::StatusOr<std::optional<v1::Record>> RangeReader::Find(const client::TopicP
   ASSIGN_OR_RETURN(const Bounds log, BoundsOf(partition));
   if (offset < log.begin || offset >= log.end) return std::nullopt;
   Bounds range{offset, offset + 1};
-  ASSIGN_OR_RETURN(auto records, Read(partition, range));
+  const Duration timeout =
+      has_timed_out_ ? std::min(session_.timeout(), Duration::Seconds(2)) : session_.timeout();
+  ASSIGN_OR_RETURN(auto records, ReadWithin(timeout, partition, range));
   if (records.empty()) return std::nullopt;
   return std::move(records.front());
 }

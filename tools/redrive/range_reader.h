@@ -38,16 +38,23 @@ class RangeReader {
   // large, it lowers `range.end`.
   absl::StatusOr<std::vector<v1::Record>> Read(const client::TopicPartition& partition,
                                                Bounds& range);
-  // Returns the record at `offset`; nullopt if the log has no record there.
+  // Returns the record at `offset`; nullopt if the log has no record there. Once a read has timed
+  // out, it waits at most two seconds, because a lost object can have many records.
   absl::StatusOr<std::optional<v1::Record>> Find(const client::TopicPartition& partition,
                                                  Offset offset);
 
  private:
+  absl::StatusOr<std::vector<v1::Record>> ReadWithin(Duration timeout,
+                                                     const client::TopicPartition& partition,
+                                                     Bounds& range);
   // Returns the consumer's next offset in the partition; -1 if it does not read the partition.
   Offset PositionIn(const client::TopicPartition& partition);
 
   DataSession session_;
   std::map<client::TopicPartition, Bounds> bounds_;
+  bool has_timed_out_ = false;
+  // True if the consumer stands at a record that it cannot read.
+  bool is_stuck_ = false;
 };
 
 }  // namespace conclave::tools

@@ -98,7 +98,13 @@ absl::Status Redrive::HandleRange(const client::TopicPartition& partition,
   std::ranges::copy_if(letters, std::back_inserter(selected), selects);
   RedrivePolicy::Originals originals = policy_.OriginsOf(selected);
   for (auto& [origin, record] : originals) {
-    ASSIGN_OR_RETURN(record, originals_.Find(origin.first, origin.second));
+    // A partition without a leader is no reason to pass over letters, or to trust their copies.
+    RETURN_IF_ERROR(originals_.BoundsOf(origin.first).status());
+    record = originals_.Find(origin.first, origin.second);
+    if (record.ok()) continue;
+    RETURN_IF_ERROR(policy_.OnUnreadable(record.status()));
+    // Many more reads may fail. The letters of this range stay for the next redrive.
+    if (should_stop_()) return absl::OkStatus();
   }
   // A missing permission for the progress must show before anything is sent.
   if (!options_.dry_run) RETURN_IF_ERROR(letters_.Store(partition, letters_.handled(partition)));

@@ -44,9 +44,17 @@ RedrivePolicy::Originals RedrivePolicy::OriginsOf(const std::vector<DeadLetter>&
   for (const DeadLetter& letter : letters) {
     const auto origin = letter.origin();
     if (letter.IsOfGroup(options_.group) && origin && destinations_.contains(origin->first))
-      originals.try_emplace(*origin);
+      originals.try_emplace(*origin, std::optional<v1::Record>());
   }
   return originals;
+}
+
+absl::Status RedrivePolicy::OnUnreadable(const absl::Status& why) const {
+  if (ErrorCodeOf(why) != v1::REQUEST_TIMED_OUT) return why;
+  if (options_.trusts_copies || options_.skips_invalid) return absl::OkStatus();
+  return MakeError(v1::REQUEST_TIMED_OUT, why.message(),
+                   ". If that original is lost, --trust-copies sends the copy in its dead letter, "
+                   "and --skip-invalid passes over the letter");
 }
 
 absl::Status RedrivePolicy::Select(const client::TopicPartition& partition,
@@ -56,7 +64,11 @@ absl::Status RedrivePolicy::Select(const client::TopicPartition& partition,
   absl::StatusOr<client::ProducerRecord> record =
       MakeError(v1::INVALID_RECORD, "its headers name no origin");
   if (const auto origin = letter.origin(); origin && originals.contains(*origin)) {
-    record = letter.RecordToSend(originals.at(*origin), options_.trusts_copies);
+    const auto& original = originals.at(*origin);
+    record = letter.RecordToSend(original.ok() ? *original : std::nullopt, options_.trusts_copies);
+    if (!record.ok() && !original.ok())
+      record =
+          MakeError(v1::INVALID_RECORD, "it needs its original: ", original.status().message());
   } else if (origin) {
     const bool is_allowed = options_.destinations.empty() ||
                             std::ranges::count(options_.destinations, origin->first.topic) > 0;

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "conclave/v1/share.pb.h"
 #include "tools/redrive/dead_letter.h"
 
@@ -48,8 +49,9 @@ class RedrivePolicy {
     int64_t duplicates = 0;
   };
 
-  // The original record of each dead letter; nullopt if it has been deleted.
-  using Originals = std::map<DeadLetter::Origin, std::optional<v1::Record>>;
+  // The original record of each dead letter; nullopt if it has been deleted, and an error if it
+  // cannot be read.
+  using Originals = std::map<DeadLetter::Origin, absl::StatusOr<std::optional<v1::Record>>>;
 
   // `options` must outlive this object.
   explicit RedrivePolicy(const Options& options) : options_(options) {}
@@ -60,6 +62,9 @@ class RedrivePolicy {
   // Returns a map whose keys are the original positions of `letters`. The caller reads the records
   // at these positions into the map, and passes it to Select().
   Originals OriginsOf(const std::vector<DeadLetter>& letters) const;
+  // Returns OK if the redrive may go on after it has failed to read an original with the error
+  // `why`.
+  absl::Status OnUnreadable(const absl::Status& why) const;
   // Decides whether to send `letter` back to its topic. If so, appends the record to send to
   // `records`. `partition` is the partition that contains the dead letter. An error means that the
   // redrive must stop before this dead letter.

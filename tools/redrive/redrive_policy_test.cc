@@ -24,11 +24,13 @@ class RedrivePolicyTest : public testing::Test {
       header.set_key("__dlq.errors." + name);
       header.set_value(text);
     }
+    if (has_copy_) record.set_value("copy");
     const DeadLetter letter(record);
     auto originals = policy_.OriginsOf({letter});
     for (auto& [origin, original] : originals) {
-      original.emplace().set_value("job");
-      original->set_key(key);
+      original->emplace().set_value("job");
+      (*original)->set_key(key);
+      if (!read_error_.ok()) original = read_error_;
     }
     return ErrorCodeOf(policy_.Select({"dead", PartitionIndex(0)}, letter, originals, records_));
   }
@@ -37,6 +39,8 @@ class RedrivePolicyTest : public testing::Test {
   v1::DescribeShareOffsetsResponse progress_;
   RedrivePolicy policy_{options_};
   std::vector<client::ProducerRecord> records_;
+  absl::Status read_error_;
+  bool has_copy_ = false;
 };
 
 TEST_F(RedrivePolicyTest, SendsEachLetterOfTheGroupOnce) {
@@ -71,6 +75,21 @@ TEST_F(RedrivePolicyTest, SkipsOnlyRecordsThatTheTopicRefusesForGood) {
   EXPECT_TRUE(policy_.OnSent("t", too_large).ok());
   EXPECT_FALSE(policy_.OnSent("t", MakeError(v1::REQUEST_TIMED_OUT, "slow")).ok());
   EXPECT_TRUE(policy_.counts().sent.empty());
+}
+
+TEST_F(RedrivePolicyTest, OnlyATrustedCopyReplacesAnUnreadableOriginal) {
+  read_error_ = MakeError(v1::REQUEST_TIMED_OUT, "the object is lost");
+  EXPECT_FALSE(policy_.OnUnreadable(read_error_).ok());
+  has_copy_ = true;
+  EXPECT_EQ(Select("g", "t"), v1::INVALID_RECORD);
+  options_.trusts_copies = true;
+  EXPECT_TRUE(policy_.OnUnreadable(read_error_).ok());
+  EXPECT_FALSE(policy_.OnUnreadable(MakeError(v1::POLICY_VIOLATION, "refused")).ok());
+  EXPECT_EQ(Select("g", "t"), v1::NONE);
+  has_copy_ = false;
+  EXPECT_EQ(Select("g", "t"), v1::INVALID_RECORD);
+  ASSERT_EQ(records_.size(), 1U);
+  EXPECT_EQ(records_[0].value, "copy");
 }
 
 }  // namespace

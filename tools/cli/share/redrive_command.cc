@@ -123,8 +123,8 @@ void AddRedriveCommand(Command& group, const Globals& globals, Run& run) {
       ->Check(GroupName())
       ->Suggest(Suggestion::kGroups);
   command->AddFlag("--trust-copies", options->trusts_copies,
-                   "Send the copy in a dead letter if the original is deleted or differs. Every "
-                   "worker can forge such a copy");
+                   "Send the copy in a dead letter if the original is deleted, unreadable or "
+                   "different. Every worker can forge such a copy");
   command->AddFlag(
       "--skip-invalid", options->skips_invalid,
       "Pass over dead letters that cannot be sent back, instead of stopping at the first one");
