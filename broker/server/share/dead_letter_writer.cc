@@ -53,7 +53,11 @@ absl::StatusOr<const Topic*> DeadLetterWriter::FindTarget(const Replica& source)
 }
 
 absl::Status DeadLetterWriter::WriteNext(const Replica& source) {
+  const bool lacked_target = std::exchange(lacks_target_, true);
   ASSIGN_OR_RETURN(const Topic* const target, FindTarget(source));
+  lacks_target_ = false;
+  // A solved problem of the topic must not hide the reason for which letters still wait.
+  if (lacked_target) problem_.clear();
   const TopicConfig settings = ResolveTopicConfig(target->configs, /*replicas=*/1);
   const int64_t max_bytes = settings.max_message_bytes;
   const Compression codec = settings.compression

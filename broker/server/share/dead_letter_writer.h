@@ -99,6 +99,8 @@ class DeadLetterWriter {
   std::string read_problem_;
   std::string approved_topic_;
   bool is_writing_ = false;
+  // True if FindTarget() has failed in the last attempt.
+  bool lacks_target_ = false;
   // The number of failed attempts. After each failure, the writer pauses and chooses the next
   // partition of the dead-letter topic.
   size_t failures_ = 0;
