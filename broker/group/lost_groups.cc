@@ -1,12 +1,9 @@
 #include "broker/group/lost_groups.h"
 
-#include <utility>
-
 #include "broker/coordinator/key_partition.h"
 #include "broker/group/records.h"
 #include "broker/group/share/progress_writes.h"
 #include "broker/group/share/share_records.h"
-#include "broker/share/progress.h"
 #include "common/data/metadata/topic.h"
 #include "conclave/internal/metadata_records.pb.h"
 
@@ -44,9 +41,8 @@ void PutLostGroups(const std::vector<OffsetAtCut>& offsets, GroupRecordWriter& w
     }
     if (writer.image().FindShareGroup(each.group) == nullptr)
       writer.Put(RecordOfShareGroup(each.group, GroupEpoch(1), writer.wall()));
-    share::Progress progress;
-    progress.end = {each.offset, each.leader_epoch};
-    PutProgress(writer, each.group, each.partition, std::move(progress), ProgressOrigin());
+    PutProgress(writer, each.group, each.partition, {.end = {each.offset, each.leader_epoch}},
+                ProgressOrigin());
   }
 }
 
