@@ -10,6 +10,7 @@
 #include "common/base/types/time.h"
 #include "common/data/metadata/bucket_state.h"
 #include "common/data/metadata/contents.h"
+#include "common/data/metadata/partition.h"
 #include "controller/core/health/health.h"
 
 namespace conclave::controller {
@@ -28,6 +29,9 @@ class LoadTracker {
     // True if the last answer of the broker has listed the log.
     bool is_current = false;
     int64_t end_offset = 0;
+    // False for a new replica whose move has not finished. If the move is cancelled, the broker
+    // deletes such a log at once.
+    bool is_complete = false;
   };
 
   struct PartitionLoad {
@@ -55,10 +59,12 @@ class LoadTracker {
     // The broker pauses the copying of new replicas while the disk has fewer free bytes than this.
     uint64_t reserved = 0;
     uint64_t file_system = 0;
+    // The broker's file.delete.delay.ms; zero if the answer lacks the setting.
+    Duration deletion_delay = Duration();
   };
 
   // Updates the sizes and rates from the brokers' responses. `answers` must come from
-  // DescribeBroker requests with `with_logs`.
+  // DescribeBroker requests with `with_logs` and `with_settings`.
   void Update(const MetadataContents& metadata, const BrokerAnswers& answers, MonotonicTime now);
 
   // Returns an empty load for an unknown partition.
@@ -72,15 +78,21 @@ class LoadTracker {
     MonotonicTime at;
     DirectoryId directory;
     uint64_t bytes = 0;
+    PartitionId partition;
+    bool was_complete = false;
+    // How long the broker keeps the files, according to its latest answer.
+    Duration delay = Duration();
   };
 
   void ReadAnswer(const MetadataContents& metadata, const v1::DescribeBrokerResponse& answer,
                   double seconds);
-  void ReadLog(const v1::LogDescription& described, DirectoryId directory, size_t replicas,
-               double seconds, PartitionLoad& load);
+  void ReadLog(const v1::LogDescription& described, DirectoryId directory,
+               const Partition& partition, double seconds, PartitionLoad& load);
   void ApplyTiers(const BucketState& bucket);
   // Forgets the logs that are gone, and counts their sizes as freed.
   void Sweep(const MetadataContents& metadata, MonotonicTime now);
+  // Adds the removed logs whose files may still exist to `Disk::freed`, and forgets the others.
+  void CountRemovals(const MetadataContents& metadata, MonotonicTime now);
 
   std::optional<MonotonicTime> updated_at_;
   std::map<TopicId, std::vector<PartitionLoad>> topics_;

@@ -5,6 +5,7 @@
 
 #include "common/base/types/ids.h"
 #include "common/base/types/time.h"
+#include "common/data/metadata/testing.h"
 #include "conclave/internal/metadata_records.pb.h"
 #include "conclave/v1/health.pb.h"
 #include "controller/balance/test_cluster.h"
@@ -23,6 +24,24 @@ class LoadTrackerTest : public ::testing::Test, protected TestCluster {
   }
   void Update(int64_t second, uint64_t seconds_running) {
     loads_.Update(metadata, Answers(seconds_running), MonotonicTime() + Duration::Seconds(second));
+  }
+  // Returns the freed bytes of broker 1, whose file has a delay of one day.
+  uint64_t FreedAt(int64_t second, const char* cluster_delay = nullptr) {
+    BrokerAnswers answers = Answers();
+    v1::DescribeBrokerResponse& answer = *answers.at(BrokerId(1));
+    v1::BrokerSetting& setting = *answer.add_settings();
+    setting.set_key("file.delete.delay.ms");
+    setting.set_value("86400000");
+    if (cluster_delay != nullptr)
+      (*answer.mutable_cluster_settings())[setting.key()] = cluster_delay;
+    loads_.Update(metadata, answers, MonotonicTime() + Duration::Seconds(second));
+    return loads_.FindDisk(Disk(1))->freed;
+  }
+  void MoveToBroker2() {
+    AddBroker(2);
+    EXPECT_EQ(FreedAt(0), 0u);
+    partitions().Edit(0) = metadata_testing::PartitionOn({2});
+    EXPECT_EQ(FreedAt(10), kGiB);
   }
 
   LoadTracker loads_;
@@ -70,6 +89,24 @@ TEST_F(LoadTrackerTest, IgnoresLogsThatTheMetadataOrTheAnswerDoesNotExplain) {
   answer.mutable_logs(1)->set_directory(7);
   loads_.Update(metadata, answers, MonotonicTime());
   EXPECT_EQ(loads_.LoadOf(IdOf(0)).bytes, std::nullopt);
+}
+
+TEST_F(LoadTrackerTest, AMovedLogCountsAsFreedUntilTheBrokerDeletesItsFiles) {
+  MoveToBroker2();
+  EXPECT_EQ(FreedAt(86'400), kGiB);
+  EXPECT_EQ(FreedAt(86'500), 0u);
+}
+
+TEST_F(LoadTrackerTest, ALowerDelayOfTheClusterAppliesToLogsThatHaveMovedAlready) {
+  MoveToBroker2();
+  EXPECT_EQ(FreedAt(1'000, "60000"), 0u);
+}
+
+TEST_F(LoadTrackerTest, ALongDelayDoesNotApplyToTheLogsOfAPurgedTopic) {
+  MoveToBroker2();
+  metadata.topics.Edit().clear();
+  sizes.clear();
+  EXPECT_EQ(FreedAt(1'000), 0u);
 }
 
 }  // namespace

@@ -131,6 +131,7 @@ void Balancer::StartRound() {
   };
   v1::DescribeBrokerRequest request;
   request.set_with_logs(true);
+  request.set_with_settings(true);
   AskBrokers(environment_.core.speculative(), environment_.transport, environment_.executor, plan,
              request);
 }
