@@ -26,8 +26,10 @@ OffsetsTopicGrowth Grow(const Topic* topic, const MetadataImage& image,
   for (int32_t index = 0; index < std::ssize(topic->partitions); ++index) {
     const Partition& partition = topic->partitions[static_cast<size_t>(index)];
     const auto possible = std::ranges::count_if(image.brokers(), [&](const auto& broker) {
-      return partition.HasReplica(broker.first) ||
-             (broker.second.IsEligible() && !IsBeingEmptied(image, broker.second));
+      // A broker that is leaving does not count, because no other broker might be free to take its
+      // replica.
+      return !IsBeingEmptied(image, broker.second) &&
+             (partition.HasReplica(broker.first) || broker.second.IsEligible());
     });
     const int32_t wanted = std::min(kDefaultReplicationFactor, static_cast<int32_t>(possible));
     if (std::ssize(partition.replicas) >= wanted) continue;

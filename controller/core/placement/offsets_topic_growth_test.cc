@@ -5,6 +5,8 @@
 #include <string>
 
 #include "common/data/metadata/offsets_topic.h"
+#include "controller/core/base/batch_builder.h"
+#include "controller/core/base/broker_records.h"
 #include "controller/core/core_harness.h"
 
 namespace conclave::controller {
@@ -36,6 +38,20 @@ TEST_F(ReplicaCountTest, TheOffsetsTopicGrowsToThreeReplicasWhenBrokersArrive) {
     }
   }
   EXPECT_EQ(P(other).replicas.size(), 1u);
+}
+
+TEST_F(ReplicaCountTest, ABrokerThatIsBeingDecommissionedDoesNotCount) {
+  for (const int broker : {1, 3}) Start(broker);
+  const TopicId offsets = CreateWithDefaults(kConsumerOffsetsTopic);
+  BalanceState state;
+  state.decommissions.push_back({BrokerId(3)});
+  BatchBuilder builder(now.wall);
+  builder.Add(RecordOf(state));
+  Append(builder.Take());
+  Commit();
+  Start(2);
+  Beat(2);
+  for (const int partition : {0, 1, 2}) EXPECT_EQ(P(offsets, partition).replicas.size(), 2u);
 }
 
 TEST_F(ReplicaCountTest, TheGrowthWaitsForALeader) {
