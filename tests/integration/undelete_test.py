@@ -59,6 +59,15 @@ class UndeleteTest(unittest.TestCase):
         self.assertIn("2592000000", self.cluster.must("topic", "describe", "old-orders", "--output", "json"))
         self.assertEqual(self.read("orders"), ["new"])
 
+    def test_the_command_warns_if_retention_can_delete_the_records(self):
+        for topic, setting, warns in (("short", "retention.ms=5s", True), ("endless", "retention.ms=-1", False),
+                                      ("table", "cleanup.policy=compact", False)):
+            self.cluster.must("topic", "create", topic, "--config", setting)
+            self.cluster.must("topic", "delete", topic)
+            result = self.run_command("topic", "undelete", topic)
+            self.assertEqual(result.returncode, 0, result.stderr)
+            self.assertEqual(f"conclave topic alter {topic} --set retention.ms=-1" in result.stderr, warns, result.stderr)
+
     def test_a_purge_never_hits_the_wrong_one_of_two_topics(self):
         self.create("twin", ["old"])
         self.cluster.must("topic", "delete", "twin")

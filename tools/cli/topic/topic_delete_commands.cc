@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
 #include "common/base/types/ids.h"
@@ -110,6 +111,26 @@ void WarnOfRunningProducers(AdminSession& session) {
             << std::endl;
 }
 
+// Records also grow older while their topic is deleted, so all of them may have expired. The
+// warning is only a hint, and the user may lack the permissions for it.
+void WarnOfRetention(AdminSession& session, const std::string& name) {
+  v1::DescribeTopicsRequest request;
+  request.add_names(name);
+  const auto response = session.Call(&client::AdminClient::DescribeTopics, request)
+                            .value_or(v1::DescribeTopicsResponse());
+  for (const v1::TopicDescription& topic : response.topics()) {
+    int64_t ms = 0;
+    if (SettingOf(topic, "cleanup.policy").find("delete") == std::string::npos ||
+        !absl::SimpleAtoi(SettingOf(topic, "retention.ms"), &ms) || ms < 0)
+      continue;
+    std::cerr << "conclave: warning: retention deletes the records that are older than "
+              << DurationWithUnit(ms)
+              << " at its next check, by default within a minute. To keep them, run now: conclave "
+                 "topic alter "
+              << name << " --set retention.ms=-1" << std::endl;
+  }
+}
+
 int Undelete(const Globals& globals, const UndeleteArguments& arguments) {
   return WithSession(globals, [&](AdminSession& session) -> int {
     v1::UndeleteTopicRequest request;
@@ -129,6 +150,7 @@ int Undelete(const Globals& globals, const UndeleteArguments& arguments) {
       std::cout << "undeleted " << arguments.name
                 << (topic->name() == arguments.name ? "" : " as " + topic->name()) << std::endl;
     }
+    WarnOfRetention(session, topic->name());
     WarnOfRunningProducers(session);
     if (topic->possible_loss().empty())
       return WaitForNewPartitions(session, globals, {topic->name()});
