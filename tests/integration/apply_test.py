@@ -71,6 +71,15 @@ class ApplyTest(unittest.TestCase):
             self.apply(safe, "--dry-run")
             self.apply(risky, "--allow-deletion")
 
+    def test_topics_are_checked_with_the_defaults_of_the_file(self):
+        self.cluster.must("topic", "create", "old")
+        before = self.cluster.must("export")
+        for setting, error in (("topic.deletion.protection = true", "also protects this topic"),
+                               ("default.replication.factor = 3", "must be between 1 and 2")):
+            text = "topic = [{name = 'new'}]\n[settings]\n" + setting
+            self.assertIn(error, self.apply(text, "--delete-topics", "--allow-deletion", exit_code=1).stderr)
+            self.assertEqual(self.cluster.must("export"), before)
+
     def test_changes_partitions_replicas_and_settings(self):
         self.apply("topic = [{name = 't', replicas = 1, config = {segment.ms = '1h'}}]")
         wanted = "topic = [{name = 't', partitions = 3, replicas = 2, config = {retention.ms = -1}}]"

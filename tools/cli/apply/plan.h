@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <functional>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -49,6 +50,9 @@ class Plan {
   // The ways in which the planned changes of topic defaults could lose data, such as "retention";
   // see RiskOf().
   std::set<std::string>& risks_of_defaults() { return risks_of_defaults_; }
+  // The settings of the cluster to which the plan gives a new value. The cluster validates each
+  // request with the old values, so the requests for topics must consider the new ones.
+  std::map<std::string, std::string>& new_settings() { return new_settings_; }
 
   // Lets the cluster check the requests, and stores all refusals in the changes. Stops early only
   // if the cluster does not answer. Returns true if no change has an error.
@@ -83,6 +87,7 @@ class Plan {
   std::vector<std::string> notes_;
   std::vector<std::string> growing_topics_;
   std::set<std::string> risks_of_defaults_;
+  std::map<std::string, std::string> new_settings_;
 };
 
 // Returns the error that asks for --allow-deletion. `apply` requires this flag for more changes

@@ -47,6 +47,7 @@ absl::Status SettingsSection::AddToPlan(const ApplyOptions& options, AdminSessio
   request.mutable_set()->insert(difference.set.begin(), difference.set.end());
   request.mutable_unset()->Assign(difference.unset.begin(), difference.unset.end());
   request.set_timeout_ms(options.timeout_ms);
+  plan.new_settings() = difference.set;
   for (const std::string& changed : difference.Keys()) {
     if (const std::string risk = RiskOf(TopicKeyOf(changed)); !risk.empty())
       plan.risks_of_defaults().insert(risk);

@@ -8,6 +8,7 @@
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/data/config/topic_config.h"
+#include "common/data/config/topic_defaults.h"
 #include "tools/cli/session/admin_session.h"
 #include "tools/inspect/described_settings.h"
 
@@ -57,7 +58,12 @@ PlannedChange CreationOf(const TopicSpec& topic) {
 }  // namespace
 
 void TopicPlanner::Create(const std::vector<TopicSpec>& topics) {
-  std::span<const TopicSpec> rest = topics;
+  std::vector<TopicSpec> completed = topics;
+  for (TopicSpec& topic : completed) {
+    if (!topic.partitions) topic.partitions = DefaultPartitionsOf(plan_.new_settings());
+    if (!topic.replicas) topic.replicas = DefaultReplicasOf(plan_.new_settings());
+  }
+  std::span<const TopicSpec> rest = completed;
   while (!rest.empty()) {
     size_t count = 1;
     int64_t partitions = rest[0].partitions.value_or(1);
@@ -182,10 +188,17 @@ void TopicPlanner::Delete(const v1::TopicDescription& topic) {
   // If the description has an error, it lacks the id that the deletion needs.
   change.error = StatusFromError(topic.error());
   for (const v1::ConfigEntry& entry : topic.configs()) {
-    if (entry.key() != kDeletionProtection || entry.value() != "true") continue;
-    change.error =
-        MakeError(v1::POLICY_VIOLATION,
-                  "the topic is protected against deletion. First set deletion.protection=false");
+    if (entry.key() != kDeletionProtection) continue;
+    if (entry.value() == "true") {
+      change.error =
+          MakeError(v1::POLICY_VIOLATION,
+                    "the topic is protected against deletion. First set deletion.protection=false");
+    } else if (entry.origin() != v1::CONFIG_ORIGIN_TOPIC &&
+               IsProtectedFromDeletion(TopicDefaultsOf(plan_.new_settings()))) {
+      change.error = MakeError(v1::POLICY_VIOLATION,
+                               "the file sets topic.deletion.protection=true, which also protects "
+                               "this topic. Delete the topic first, or add it to the file");
+    }
   }
   v1::DeleteTopicsRequest request;
   request.add_names(topic.name());

@@ -34,5 +34,31 @@ TEST(TopicPlannerTest, CreatesEachOfManyTopicsOnce) {
   for (size_t i = 0; i < topics.size(); ++i) EXPECT_EQ(plan.changes()[i].name, topics[i].name);
 }
 
+TEST(TopicPlannerTest, ANewTopicIsCheckedWithTheDefaultsOfTheFile) {
+  Plan plan;
+  plan.new_settings() = {{"default.replication.factor", "5"}, {"num.partitions", "7"}};
+  TopicPlanner({}, nullptr, plan).Create({{"a", std::nullopt, std::nullopt, {}}, {"b", 1, 2, {}}});
+  ASSERT_EQ(plan.changes().size(), 2);
+  EXPECT_EQ(plan.changes()[0].details, (std::vector<std::string>{"partitions: 7", "replicas: 5"}));
+  EXPECT_EQ(plan.changes()[1].details, (std::vector<std::string>{"partitions: 1", "replicas: 2"}));
+}
+
+TEST(TopicPlannerTest, RefusesToDeleteATopicThatTheDefaultOfTheFileProtects) {
+  v1::TopicDescription topic;
+  v1::ConfigEntry& protection = *topic.add_configs();
+  protection.set_key("deletion.protection");
+  protection.set_value("false");
+  protection.set_origin(v1::CONFIG_ORIGIN_TOPIC);
+  Plan plan;
+  plan.new_settings() = {{"topic.deletion.protection", "true"}};
+  TopicPlanner planner({}, nullptr, plan);
+  planner.Delete(topic);
+  EXPECT_TRUE(plan.Errors().empty());
+
+  protection.set_origin(v1::CONFIG_ORIGIN_DEFAULT);
+  planner.Delete(topic);
+  EXPECT_EQ(plan.Errors().size(), 1);
+}
+
 }  // namespace
 }  // namespace conclave::tools
