@@ -69,6 +69,15 @@ def the_guard_refuses_an_unchecked_setting():
     expect_equal(specifications(), before)
 
 
+def the_job_refuses_another_bucket():
+    before = specifications()
+    run("kubectl delete jobs --all")
+    render("--set bucket.url=file:///bucket/other --show-only templates/prepare.yaml")
+    run("kubectl apply -f conclave.yaml; kubectl wait jobs --all --for condition=Failed --timeout 5m")
+    expect_in("The bucket of the cluster is file:///bucket/conclave", run("kubectl logs $(kubectl get jobs -o name)"))
+    expect_equal(specifications(), before)
+
+
 def a_stopped_cluster_cannot_return_with_fewer_nodes():
     run("kubectl delete jobs --all")
     apply("--set brokers.replicas=2")
@@ -125,6 +134,7 @@ STEPS = [
     kubectl_apply_installs_a_cluster_with_topics_and_a_bucket,
     a_repetition_changes_nothing,
     the_guard_refuses_an_unchecked_setting,
+    the_job_refuses_another_bucket,
     a_stopped_cluster_cannot_return_with_fewer_nodes,
     a_broker_leaves_only_after_the_job,
     one_empty_volume_of_several_is_formatted_only_on_request,

@@ -43,6 +43,8 @@ template:
 {{- end }}
 
 {{- $env := include "conclave.issuerEnv" . | fromYaml }}
+{{- /* The URL determines bucket.allowed, unless the operator has set it. */}}
+{{- $_ := set $env "ONLY_BUCKET_URL" (hasKey (.Values.brokers.settings | default dict) "bucket.allowed" | ternary "" .Values.bucket.url) }}
 {{- $files := dict "node.sh" (.Files.Get "files/node.sh") }}
 {{- $nodes := list }}
 {{- range $role, $values := dict "controller" .Values.controllers "broker" .Values.brokers }}
