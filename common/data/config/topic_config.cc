@@ -180,7 +180,8 @@ std::vector<SettingDefinition> Definitions() {
       Integer("retention.ms", "ms", kWeekMs, -1, INT64_MAX,
               "Segments whose newest record is older than this are deleted. -1: no limit."),
       Integer("retention.bytes", "bytes", -1, -1, INT64_MAX,
-              "While the log of a partition is larger than this, its oldest segment is deleted. "
+              "The oldest segment of a partition is deleted if the other segments have at least "
+              "this size. "
               "-1: no limit."),
       // Like Kafka's default, this allows 1 MiB after the offset and the length of a batch.
       Integer("max.message.bytes", "bytes", kMiB + 12, 0, INT32_MAX,
