@@ -35,6 +35,11 @@ TEST(ClusterSettingsTest, AFileMayHaveAShorterSessionThanTheCluster) {
   EXPECT_FALSE(ClusterSettings().Check("broker.session.timeout.ms", "100").ok());
 }
 
+TEST(ClusterSettingsTest, ALiveSettingKeepsItsOwnFeatureLevel) {
+  EXPECT_EQ(ClusterSettings().Find("num.partitions")->level, 4);
+  EXPECT_EQ(ClusterSettings().Find("group.consumer.heartbeat.interval.ms")->level, 6);
+}
+
 TEST(ClusterSettingsTest, TheBrokerWinsOverTheClusterAndThatOverTheFile) {
   const char* key = "num.partitions";
   std::vector<std::string> values;

@@ -1,5 +1,6 @@
 #include "common/data/config/definitions.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -121,7 +122,7 @@ SettingDefinition BytesSetting(std::string key, int64_t default_value, int64_t m
 
 SettingDefinition Live(SettingScope scope, SettingDefinition definition) {
   definition.scope = scope;
-  definition.level = kSettingsLevel;
+  definition.level = std::max(definition.level, kSettingsLevel);
   return definition;
 }
 
