@@ -305,6 +305,12 @@ void BrokerNode::ReportProblems() {
   session_->SetUnreachable(unreachable);
   readiness_.contact().misses_leaders = now > metadata_current_until_ && !unreachable.empty();
   readiness_.Update();
+  // A broker with a wrong address still registers and replicates, so a rollout would continue.
+  if (!readiness_.has_reached_itself() && IsRegisteredInImage()) {
+    Probe(config_.broker_id, [this](bool answered) {
+      if (answered) readiness_.OnReachedItself();
+    });
+  }
   executor_.PostAfter(Duration::Seconds(1), [this] { ReportProblems(); });
 }
 

@@ -46,6 +46,10 @@ std::string BrokerReadiness::WhyNotReady(bool in_sync) const {
                                   : "the controller fences the broker: " + fenced_reason_;
   }
   if (!serving_ || !in_sync) return WhyCutOff();
+  if (!has_reached_itself_) {
+    return "the broker has not answered at its advertised address yet. If this lasts, check "
+           "advertised.listener and the broker's certificate";
+  }
   size_t missing = 0;
   std::string first;
   for (const PartitionId& id : image_.PartitionsOn(contact_.self)) {

@@ -23,6 +23,9 @@ class BrokerReadiness {
   // Reports that the controllers have a metadata history that diverges from the metadata that this
   // broker has applied.
   void OnOtherHistory(const std::string& why);
+  // Reports that this broker has answered its own request at its advertised address.
+  void OnReachedItself() { has_reached_itself_ = true; }
+  bool has_reached_itself() const { return has_reached_itself_; }
   // Returns what the broker knows about its contact with other nodes. Call Update() after modifying
   // the returned object.
   BrokerConnectivity& contact() { return contact_; }
@@ -32,7 +35,7 @@ class BrokerReadiness {
   bool is_unfenced() const { return is_unfenced_; }
   const std::string& fenced_reason() const { return fenced_reason_; }
   // Returns why the broker is not ready; empty if it serves clients. With `in_sync`, all its
-  // replicas must also be in sync.
+  // replicas must also be in sync, and it must have answered at its advertised address.
   std::string WhyNotReady(bool in_sync) const;
 
  private:
@@ -46,6 +49,7 @@ class BrokerReadiness {
   bool is_unfenced_ = false;
   std::string fenced_reason_;
   bool serving_ = false;
+  bool has_reached_itself_ = false;
 };
 
 }  // namespace conclave::broker

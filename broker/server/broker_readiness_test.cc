@@ -15,6 +15,9 @@ TEST(BrokerReadinessTest, ServesOnlyWhileItIsUnfencedAndConnected) {
   EXPECT_EQ(readiness.WhyNotReady(/*in_sync=*/false),
             "the controller fences the broker: it is slow");
   readiness.OnReply(/*is_fenced=*/false, "");
+  EXPECT_EQ(readiness.WhyNotReady(/*in_sync=*/false), "");
+  EXPECT_TRUE(readiness.WhyNotReady(/*in_sync=*/true).starts_with("the broker has not answered"));
+  readiness.OnReachedItself();
   EXPECT_EQ(readiness.WhyNotReady(/*in_sync=*/true), "");
   readiness.contact().misses_leaders = true;
   readiness.Update();

@@ -51,6 +51,16 @@ class RollingRestartTest(unittest.TestCase):
             result, _ = self.roll("true", "--nodes", node, "--timeout", 3, exit_code=3)
             self.assertIn(reason, result["error"])
 
+    def test_stops_at_a_broker_that_nobody_can_reach(self):
+        with Cluster(controllers=1, brokers=1, shards=None) as cluster:
+            cluster.configure("broker-1", "broker.id =", 'advertised.listener = "127.0.0.1:1"\nbroker.id =')
+            program, node = shlex.quote(CONCLAVE), f"broker-1 --dir {shlex.quote(cluster.dir)}"
+            command = f"{program} cluster kill --signal TERM {node}; {program} cluster restart {node} --timeout 5; true"
+            result = cluster.cli("cluster", "rolling-restart", "--command", command, "--nodes", "brokers",
+                                 "--allow-unavailable", "--timeout", 15)
+            self.assertEqual(result.returncode, 3, result.stderr)
+            self.assertIn("cannot be reached at its address", result.stderr)
+
     def test_stops_at_a_failure_and_can_continue(self):
         result, stderr = self.roll(f"{self.stop} && exit 5", "--nodes", "broker-2,broker-3", exit_code=1)
         self.assertEqual(result["error"],

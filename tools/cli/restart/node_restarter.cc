@@ -112,6 +112,10 @@ absl::Status NodeRestarter::RestartBroker(const RestartNode& node) {
     ASSIGN_OR_RETURN(const auto cluster, AskCluster(session_));
     const std::string reason = WhyBrokerIsNotBack(cluster, node.id, node.broker_epoch);
     if (!reason.empty()) return reason;
+    ASSIGN_OR_RETURN(const auto health,
+                     session_.Call(&client::AdminClient::GetHealth, v1::GetHealthRequest()));
+    const std::string unreachable = WhyBrokerIsNotReachable(health, node.id);
+    if (!unreachable.empty()) return unreachable;
     // A demoted broker stays out of the ISRs. The check before the next stop protects the
     // partitions.
     for (const v1::BrokerDescription& broker : cluster.brokers()) {

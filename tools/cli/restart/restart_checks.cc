@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "conclave/v1/health.pb.h"
+#include "absl/strings/str_cat.h"
 #include "tools/cli/cluster/health_text.h"
 
 namespace conclave::tools {
@@ -24,6 +24,16 @@ std::string WhyBrokerIsNotBack(const v1::DescribeClusterResponse& cluster, int32
   if (broker->broker_epoch() > old_epoch) return is_active ? "" : "it is not active yet";
   return is_active ? "it still has its old broker epoch, so it has not restarted"
                    : "it has not registered again";
+}
+
+std::string WhyBrokerIsNotReachable(const v1::GetHealthResponse& health, int32_t id) {
+  for (const v1::HealthFinding& finding : health.findings()) {
+    const bool is_away = finding.problem() == v1::HEALTH_PROBLEM_BROKER_UNREACHABLE ||
+                         finding.problem() == v1::HEALTH_PROBLEM_BROKER_DOWN;
+    if (is_away && finding.has_broker_id() && finding.broker_id() == id)
+      return absl::StrCat(finding.what(), " (", finding.cause(), "). ", finding.next_step());
+  }
+  return "";
 }
 
 std::string WhyBrokerIsNotInSync(const v1::DescribeTopicsResponse& topics, int32_t id) {

@@ -18,6 +18,18 @@ TEST(RestartChecksTest, ABrokerNeedsANewEpochAndMustBeActive) {
   EXPECT_NE(WhyBrokerIsNotBack(cluster, 1, 9), "");
 }
 
+TEST(RestartChecksTest, TheControllerMustReachTheBroker) {
+  v1::GetHealthResponse health;
+  v1::HealthFinding& finding = *health.add_findings();
+  finding.set_problem(v1::HEALTH_PROBLEM_BROKER_UNREACHABLE);
+  finding.set_broker_id(1);
+  finding.set_what("broker 1 cannot be reached");
+  finding.set_cause("refused");
+  finding.set_next_step("Check it");
+  EXPECT_EQ(WhyBrokerIsNotReachable(health, 1), "broker 1 cannot be reached (refused). Check it");
+  EXPECT_EQ(WhyBrokerIsNotReachable(health, 2), "");
+}
+
 TEST(RestartChecksTest, ABrokerMustBeInEachIsrUnlessItsReplicaMoves) {
   v1::DescribeTopicsResponse topics;
   topics.add_topics()->set_name("t");
