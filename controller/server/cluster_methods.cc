@@ -25,6 +25,7 @@
 #include "controller/server/method_registrar.h"
 #include "controller/server/quorum_requests.h"
 #include "controller/server/survey.h"
+#include "controller/settings/expiry_settings.h"
 #include "controller/settings/setting_descriptions.h"
 #include "controller/settings/setting_health.h"
 #include "controller/upgrade/upgrade_step.h"
@@ -43,8 +44,8 @@ v1::GetHealthResponse HealthFrom(LeaderRole& leader, Duration silence, const Bro
        silence, brokers, leader.core().other_histories(), controllers, fenced});
   for (const auto& findings :
        {FindBalanceProblems(leader.balancer().status()), FindRackProblems(image),
-        FindSettingProblems(image), FindBucketProblems(image, brokers),
-        FindLinkProblems(image, brokers),
+        FindSettingProblems(image), FindUnequalExpiry(image, brokers),
+        FindBucketProblems(image, brokers), FindLinkProblems(image, brokers),
         FindSecurityProblems(image.security(), brokers, controllers),
         FindVersionProblems(
             image, ListNodeVersions(image, leader.DescribeQuorum(), brokers, controllers))}) {
@@ -75,12 +76,14 @@ void GetHealth(LeaderRole& leader, Duration silence, Responder<v1::GetHealthResp
     all->fenced = std::move(fenced);
     finish_one();
   });
-  AskAllNodes(image, leader.DescribeQuorum(), leader.transport(), leader.executor(),
-              [=](const BrokerAnswers& brokers, const ControllerAnswers& controllers) mutable {
-                all->brokers = brokers;
-                all->controllers = controllers;
-                finish_one();
-              });
+  AskAllNodes(
+      image, leader.DescribeQuorum(), leader.transport(), leader.executor(),
+      [=](const BrokerAnswers& brokers, const ControllerAnswers& controllers) mutable {
+        all->brokers = brokers;
+        all->controllers = controllers;
+        finish_one();
+      },
+      /*with_settings=*/true);
   FindConnectionProblems(image, leader.DescribeQuorum(), leader.transport(), leader.executor())
       .Then([=](std::vector<v1::HealthFinding> findings) mutable {
         all->connections = std::move(findings);

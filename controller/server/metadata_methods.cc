@@ -1,5 +1,7 @@
 #include "controller/server/metadata_methods.h"
 
+#include <functional>
+#include <memory>
 #include <utility>
 
 #include "absl/status/status.h"
@@ -33,6 +35,7 @@
 #include "controller/server/method_registrar.h"
 #include "controller/server/survey.h"
 #include "controller/settings/cluster_changes.h"
+#include "controller/settings/expiry_settings.h"
 #include "controller/settings/group_changes.h"
 
 namespace conclave::controller {
@@ -152,10 +155,25 @@ void AddSecurityMethods(MethodRegistrar& methods, ControllerCore& core) {
                   [committed](const auto&) { return DescribeQuotas(*committed().quotas); });
 }
 
-void AddSettingMethods(MethodRegistrar& methods, ControllerCore& core) {
-  methods.AddChange(admin_methods::kAlterBrokerConfigs, [&core](const auto& request, Now now) {
-    return AlterBrokerConfigs(core.speculative(), core.reports(), request, now);
-  });
+void AddSettingMethods(MethodRegistrar& methods, LeaderRole& leader) {
+  ControllerCore& core = leader.core();
+  // Each survey sets this directly before its request is planned.
+  const auto files = std::make_shared<BrokerAnswers>();
+  const auto read_files = [&leader, files](AnyMessage& request, std::function<void()> plan) {
+    if (!MayChangeOffsetsRetention(*request.As<v1::AlterConfigsRequest>())) return plan();
+    v1::DescribeBrokerRequest describe;
+    describe.set_with_settings(true);
+    const auto done = [files, plan](BrokerAnswers answers) {
+      *files = std::move(answers);
+      plan();
+      files->clear();
+    };
+    AskBrokers(leader.core().committed(), leader.transport(), leader.executor(), done, describe);
+  };
+  const auto alter = [&core, files](const auto& request, Now now) {
+    return AlterBrokerConfigs(core.speculative(), core.reports(), request, now, *files);
+  };
+  methods.AddChange(admin_methods::kAlterBrokerConfigs, alter, read_files);
   methods.AddChange(admin_methods::kAlterGroupConfigs, [&core](const auto& request, Now now,
                                                                Permissions& client) {
     return AlterGroupConfigs(
@@ -284,7 +302,7 @@ void AddMetadataMethods(MethodTable& table, LeaderRole& leader) {
   AddAdminMethods(methods, leader.core());
   AddControllerMethods(methods, leader.core());
   AddSecurityMethods(methods, leader.core());
-  AddSettingMethods(methods, leader.core());
+  AddSettingMethods(methods, leader);
   AddBucketMethods(methods, leader.core());
   AddLinkMethods(methods, leader.core());
   AddBalanceMethods(methods, leader.core(), leader.balancer());

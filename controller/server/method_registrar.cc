@@ -56,18 +56,24 @@ void MethodRegistrar::AddAny(const AnyMethod& method, Callers callers, AnyHandle
   table_.AnyUnary(method, leader_.executor(), std::move(checked));
 }
 
-void MethodRegistrar::AddAnyChange(const AnyMethod& method,
+void MethodRegistrar::AddAnyChange(const AnyMethod& method, Prepare prepare,
                                    std::function<AnyChange(AnyMessage, Permissions&)> plan) {
-  AddAny(
-      method, Callers::kSameHistory,
-      [&leader = leader_, plan](AnyMessage request, RequestContext context, AnyResponder respond) {
-        if (const absl::Status room = leader.CheckCapacity(); !room.ok()) return respond(room);
-        if (!PlansElections(request))
-          return leader.Answer(plan(std::move(request), *context.guard), std::move(respond));
-        leader.AnswerAfterHandovers(
-            [plan, request, guard = context.guard] { return plan(request, *guard); },
-            std::move(respond));
-      });
+  AddAny(method, Callers::kSameHistory,
+         [&leader = leader_, prepare, plan](AnyMessage request, RequestContext context,
+                                            AnyResponder respond) {
+           if (const absl::Status room = leader.CheckCapacity(); !room.ok()) return respond(room);
+           if (prepare) {
+             return prepare(request, [&leader, plan, request, guard = context.guard, respond] {
+               if (!leader.core().active()) return leader.Answer(leader.NotController(), respond);
+               leader.Answer(plan(request, *guard), respond);
+             });
+           }
+           if (!PlansElections(request))
+             return leader.Answer(plan(std::move(request), *context.guard), std::move(respond));
+           leader.AnswerAfterHandovers(
+               [plan, request, guard = context.guard] { return plan(request, *guard); },
+               std::move(respond));
+         });
 }
 
 void MethodRegistrar::AddAnyRead(

@@ -32,36 +32,43 @@ class MethodRegistrar {
     kSameHistory,
   };
 
+  // Collects what a change needs from other nodes, and then calls `plan` on the leader's executor.
+  using Prepare = std::function<void(AnyMessage& request, std::function<void()> plan)>;
+
   MethodRegistrar(MethodTable& table, LeaderRole& leader) : table_(table), leader_(leader) {}
 
   // Adds a method that changes metadata. `handle` takes the request, the time and optionally the
   // client's Permissions, and returns an absl::StatusOr<Change<Response>>. It is called only if
   // this controller is active and not overloaded.
   template <class Request, class Response, class Handle>
-  void AddChange(const Method<Request, Response>& method, Handle handle) {
+  void AddChange(const Method<Request, Response>& method, Handle handle,
+                 Prepare prepare = nullptr) {
     constexpr bool kChecksItems =
         requires(MetadataImage image, Permissions & client, Request request) {
       ScreenTopics(image, client, request);
     };
     CheckDeclaration(method, kChecksItems);
-    AddAnyChange(method, [&leader = leader_, handle](AnyMessage message, Permissions& permissions) {
-      Request request = message.Take<Request>();
-      if constexpr (kChecksItems) {
-        const Screened<Response> screened =
-            ScreenTopics(leader.core().speculative(), permissions, request);
-        absl::StatusOr<Change<Response>> change = Change<Response>();
-        if (!screened.denies_all) change = Invoke(handle, permissions, request, leader.Now());
-        if (change.ok() && screened.add_denials) screened.add_denials(change->response);
-        return ToAnyChange(std::move(change));
-      } else {
-        absl::StatusOr<Change<Response>> change =
-            Invoke(handle, permissions, request, leader.Now());
-        if constexpr (requires { HideNamedTopics(permissions, change->response); }) {
-          if (change.ok()) HideNamedTopics(permissions, change->response);
-        }
-        return ToAnyChange(std::move(change));
-      }
-    });
+    AddAnyChange(method, std::move(prepare),
+                 [&leader = leader_, handle](AnyMessage message, Permissions& permissions) {
+                   Request request = message.Take<Request>();
+                   if constexpr (kChecksItems) {
+                     const Screened<Response> screened =
+                         ScreenTopics(leader.core().speculative(), permissions, request);
+                     absl::StatusOr<Change<Response>> change = Change<Response>();
+                     if (!screened.denies_all)
+                       change = Invoke(handle, permissions, request, leader.Now());
+                     if (change.ok() && screened.add_denials)
+                       screened.add_denials(change->response);
+                     return ToAnyChange(std::move(change));
+                   } else {
+                     absl::StatusOr<Change<Response>> change =
+                         Invoke(handle, permissions, request, leader.Now());
+                     if constexpr (requires { HideNamedTopics(permissions, change->response); }) {
+                       if (change.ok()) HideNamedTopics(permissions, change->response);
+                     }
+                     return ToAnyChange(std::move(change));
+                   }
+                 });
   }
 
   // Adds a method that reads committed metadata. The controller answers only after a majority has
@@ -111,7 +118,7 @@ class MethodRegistrar {
   // Ends the process if the controller cannot check the callers as the .proto file declares it.
   static void CheckDeclaration(const AnyMethod& method, bool checks_items);
   void AddAny(const AnyMethod& method, Callers callers, AnyHandler handle);
-  void AddAnyChange(const AnyMethod& method,
+  void AddAnyChange(const AnyMethod& method, Prepare prepare,
                     std::function<AnyChange(AnyMessage, Permissions&)> plan);
   void AddAnyRead(const AnyMethod& method,
                   std::function<absl::StatusOr<AnyMessage>(AnyMessage, Permissions&)> read);

@@ -17,7 +17,6 @@
 #include "common/data/config/retention_changes.h"
 #include "common/data/config/topic_config.h"
 #include "common/data/config/topic_defaults.h"
-#include "common/data/config/units.h"
 #include "common/data/metadata/offsets_topic.h"
 #include "common/data/metadata/topic.h"
 #include "common/data/metadata/topic_name.h"
@@ -25,6 +24,7 @@
 #include "controller/core/base/config_changes.h"
 #include "controller/core/base/deleted_topics.h"
 #include "controller/core/topics/topic_changes.h"
+#include "controller/settings/expiry_settings.h"
 
 namespace conclave::controller {
 namespace {
@@ -39,6 +39,10 @@ absl::Status CheckScope(const std::string& key, bool is_for_cluster) {
         " cannot be set for one broker, because all replicas of a partition need the same "
         "settings. Set it for the cluster: leave out --broker, or give kafka-configs.sh the option "
         "--entity-default";
+  } else if (!is_for_cluster && IsExpirySetting(key)) {
+    why =
+        " cannot be set for one broker, because groups and producers move between brokers. Set it "
+        "for the cluster: leave out --broker, or give kafka-configs.sh the option --entity-default";
   } else if (!is_for_cluster && scope == SettingScope::kControllers) {
     why = " is a setting of the controllers. Set it for the cluster: leave out --broker";
   }
@@ -84,20 +88,6 @@ absl::Status PlanForDefaults(const MetadataImage& image, const ConfigMap& defaul
     deletion.set_effect(effect);
   }
   return absl::OkStatus();
-}
-
-// The controller does not know the files of the brokers. It assumes that they have the default.
-void AddDeletedOffsets(const MetadataImage& image, const ConfigMap& before, const ConfigMap& after,
-                       v1::AlterConfigsResponse& response) {
-  const Duration retention = WithLiveSettings(BrokerConfig(), after).offsets_retention;
-  if (image.FindTopic(kConsumerOffsetsTopic) == nullptr ||
-      retention >= WithLiveSettings(BrokerConfig(), before).offsets_retention)
-    return;
-  v1::AddedDeletion& deletion = *response.add_deletions();
-  deletion.set_topic(kConsumerOffsetsTopic);
-  deletion.set_effect(
-      absl::StrCat("The brokers would delete committed offsets that no group has used for ",
-                   DurationWithUnit(retention.milliseconds()), " (offsets.retention.minutes)"));
 }
 
 // A broker also counts as short of space while its free space is below four times its reserve.
@@ -152,7 +142,7 @@ void LetTransactionsUseQuorum(const MetadataImage& image,
 
 absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterBrokerConfigs(
     const MetadataImage& image, const ReplicaReports& reports,
-    const v1::AlterConfigsRequest& request, Now now) {
+    const v1::AlterConfigsRequest& request, Now now, const BrokerAnswers& brokers) {
   const std::string& name = request.name();
   const auto found = image.broker_configs().find(name);
   const ConfigMap before = found == image.broker_configs().end() ? ConfigMap() : found->second;
@@ -165,8 +155,12 @@ absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterBrokerConfigs(
   if (name.empty())
     RETURN_IF_ERROR(PlanForDefaults(image, TopicDefaultsOf(after), plan, change.response));
   const ConfigMap inherited = name.empty() ? ConfigMap() : image.ClusterConfigs();
-  AddDeletedOffsets(image, WithDefaults(before, inherited), WithDefaults(after, inherited),
-                    change.response);
+  if (const std::string effect = DescribeDeletedOffsets(image, brokers, name, after);
+      !effect.empty()) {
+    v1::AddedDeletion& deletion = *change.response.add_deletions();
+    deletion.set_topic(kConsumerOffsetsTopic);
+    deletion.set_effect(effect);
+  }
   AddPurgedTopics(image, WithDefaults(before, inherited), WithDefaults(after, inherited),
                   change.response);
   RETURN_IF_ERROR(CheckDeletions(before, request, change.response));

@@ -6,6 +6,7 @@
 #include "conclave/v1/admin.pb.h"
 #include "controller/core/base/change.h"
 #include "controller/core/base/replica_reports.h"
+#include "controller/core/health/health.h"
 
 namespace conclave::controller {
 
@@ -15,10 +16,10 @@ namespace conclave::controller {
 // The response lists all topics that can lose records. Without `allow_deletion`, such a change
 // returns POLICY_VIOLATION, whose message names no topic. Other errors: those of
 // ApplyAlterations(), INVALID_CONFIG for a setting in the wrong scope, and INVALID_REQUEST for an
-// unknown broker.
+// unknown broker. `brokers` has the settings of the files; see MayChangeOffsetsRetention().
 absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterBrokerConfigs(
     const MetadataImage& image, const ReplicaReports& reports,
-    const v1::AlterConfigsRequest& request, Now now);
+    const v1::AlterConfigsRequest& request, Now now, const BrokerAnswers& brokers = {});
 
 }  // namespace conclave::controller
 

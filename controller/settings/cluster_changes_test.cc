@@ -4,8 +4,11 @@
 #include <gtest/gtest.h>
 
 #include "common/base/error/error.h"
+#include "controller/core/base/batch_builder.h"
+#include "controller/core/base/config_changes.h"
 #include "controller/core/core_harness.h"
 #include "controller/core/invariants.h"
+#include "controller/settings/expiry_settings.h"
 #include "controller/settings/setting_health.h"
 
 namespace conclave::controller {
@@ -28,7 +31,8 @@ class ClusterChangesTest : public ::testing::Test, protected CoreHarness {
       if (value.empty()) request.add_unset(key);
       if (!value.empty()) (*request.mutable_set())[key] = value;
     }
-    const auto change = AlterBrokerConfigs(core.speculative(), core.reports(), request, now);
+    const auto change =
+        AlterBrokerConfigs(core.speculative(), core.reports(), request, now, files_);
     if (!change.ok()) return change.status();
     Append(change->batches);
     Commit();
@@ -54,6 +58,17 @@ class ClusterChangesTest : public ::testing::Test, protected CoreHarness {
     Wait(300);
     Tick();
   }
+  void SetRetentionInFile(int broker, const std::string& minutes) {
+    v1::DescribeBrokerResponse answer;
+    answer.set_broker_id(broker);
+    v1::BrokerSetting& setting = *answer.add_settings();
+    setting.set_key("offsets.retention.minutes");
+    setting.set_value(minutes);
+    setting.set_is_given(true);
+    files_.insert_or_assign(BrokerId(broker), answer);
+  }
+
+  BrokerAnswers files_;
 };
 
 TEST_F(ClusterChangesTest, ADefaultReachesOldAndNewTopicsButNotInternalOnes) {
@@ -154,9 +169,48 @@ TEST_F(ClusterChangesTest, AnEarlierPurgeOfDeletedTopicsNeedsAConsent) {
 
 TEST_F(ClusterChangesTest, AShorterRetentionOfOffsetsNeedsAConsent) {
   CreateWithDefaults("__consumer_offsets", Requester::kCluster);
-  EXPECT_EQ(CodeOf({{"offsets.retention.minutes", "30d"}}), v1::NONE);
-  EXPECT_EQ(CodeOf({{"offsets.retention.minutes", "20d"}}, "1"), v1::POLICY_VIOLATION);
-  EXPECT_EQ(CodeOf({{"offsets.retention.minutes", ""}}), v1::POLICY_VIOLATION);
+  const std::string key = "offsets.retention.minutes";
+  for (const int broker : {1, 2}) SetRetentionInFile(broker, "1");
+  // The file of broker 3 is unknown at first.
+  EXPECT_EQ(CodeOf({{"num.partitions", "2"}}), v1::NONE);
+  EXPECT_EQ(CodeOf({{key, "30d"}}), v1::POLICY_VIOLATION);
+  SetRetentionInFile(3, "525600");
+  EXPECT_EQ(CodeOf({{key, "30d"}}), v1::POLICY_VIOLATION);
+  SetRetentionInFile(3, "1");
+  EXPECT_EQ(CodeOf({{key, "7d"}}), v1::NONE);
+  EXPECT_EQ(CodeOf({{key, "6d"}}), v1::POLICY_VIOLATION);
+  EXPECT_EQ(CodeOf({{key, ""}}), v1::POLICY_VIOLATION);
+  for (const int broker : {1, 2, 3}) SetRetentionInFile(broker, "525600");
+  EXPECT_EQ(CodeOf({{key, ""}}), v1::NONE);
+}
+
+TEST_F(ClusterChangesTest, AllBrokersNeedTheSameRetentionOfOffsets) {
+  const std::string key = "offsets.retention.minutes";
+  EXPECT_EQ(CodeOf({{key, "365d"}}, "1"), v1::INVALID_CONFIG);
+  EXPECT_EQ(CodeOf({{"producer.id.expiration.ms", "1h"}}, "1"), v1::INVALID_CONFIG);
+  SetRetentionInFile(1, "100");
+  EXPECT_TRUE(FindUnequalExpiry(core.committed(), files_).empty());
+  SetRetentionInFile(2, "20");
+  const auto findings = FindUnequalExpiry(core.committed(), files_);
+  ASSERT_EQ(findings.size(), 1u);
+  EXPECT_EQ(findings[0].next_step(), "Run 'conclave config set offsets.retention.minutes=100'");
+  ASSERT_EQ(CodeOf({{key, "100"}}), v1::NONE);
+  EXPECT_TRUE(FindUnequalExpiry(core.committed(), files_).empty());
+}
+
+TEST_F(ClusterChangesTest, AnOldRetentionOfOneBrokerStaysUntilTheClusterHasIt) {
+  CreateWithDefaults("__consumer_offsets", Requester::kCluster);
+  const std::string key = "offsets.retention.minutes";
+  for (const int broker : {1, 2, 3}) SetRetentionInFile(broker, "1");
+  BatchBuilder builder(now.wall);
+  builder.Add(ConfigRecords(v1::CONFIG_RESOURCE_BROKER, "1", {}, {{key, "100"}}).front());
+  Append(builder.Take());
+  Commit();
+  EXPECT_EQ(CodeOf({{key, ""}}, "1"), v1::POLICY_VIOLATION);
+  EXPECT_EQ(CodeOf({{key, "100"}}), v1::NONE);
+  EXPECT_EQ(FindUnequalExpiry(core.committed(), files_).size(), 1u);
+  EXPECT_EQ(CodeOf({{key, ""}}, "1"), v1::NONE);
+  EXPECT_TRUE(FindUnequalExpiry(core.committed(), files_).empty());
 }
 
 TEST_F(ClusterChangesTest, ANewMinimumClearsTheElr) {
