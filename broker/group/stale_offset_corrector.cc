@@ -40,6 +40,28 @@ std::map<PartitionId, StoredOffset> LostFirstOffsets(const TopicView& topics,
   return lost;
 }
 
+// Returns true if the last member left after the coordinator had marked `stored`. A running
+// consumer may leave its group while its only topic is deleted.
+bool WasLeftDuringDeletion(const Group& group, const StoredOffset& stored) {
+  return group.type() != GroupType::kOffsetsOnly && group.empty_since &&
+         group.empty_since->unix_millis() >= stored.committed_at.unix_millis();
+}
+
+// Adds offset 0 for the partitions of an undeleted topic that have no offset. Their consumers have
+// lost their positions, and `latest` would skip the records that arrive before they return. No
+// higher offset is safe, because a consumer with `earliest` may not have read anything yet.
+void AddFirstOffsets(const TopicView& topics, const std::string& name, const Group& group,
+                     TopicId topic, Now now, std::vector<GroupRecord>& records) {
+  const TopicView::Named& named = *topics.Find(topic);
+  StoredOffset start;
+  start.topic = named.name;
+  start.committed_at = now.wall;
+  for (int32_t i = 0; i < named.partitions; ++i) {
+    const PartitionId id{topic, PartitionIndex(i)};
+    if (!group.offsets.contains(id)) records.push_back(RecordOfOffset(name, id, start));
+  }
+}
+
 }  // namespace
 
 bool StaleOffsetCorrector::FitIntoLog(const std::string& group, const PartitionId& id,
@@ -93,7 +115,8 @@ void StaleOffsetCorrector::Correct(const std::string& name, bool after_load, Now
   const TopicView& topics = runtime_.topics();
   std::vector<GroupRecord> records;
   const char* reason = nullptr;
-  std::set<TopicId> undeleted;
+  // The value says whether the group's last member left while the topic was deleted.
+  std::map<TopicId, bool> undeleted;
   for (auto [id, stored] : group->offsets) {
     const bool is_lowered =
         FitIntoLog(name, id, stored) ||
@@ -105,19 +128,23 @@ void StaleOffsetCorrector::Correct(const std::string& name, bool after_load, Now
     const TopicView::Named* visible = topics.Find(id.topic);
     const bool is_renamed = is_marked ? visible != nullptr : !visible && topics.IsDeleted(id.topic);
     if (is_renamed) stored.topic = is_marked ? visible->name : NameWhileDeleted(stored.topic);
-    if (is_renamed && is_marked) {
-      undeleted.insert(id.topic);
-      // The consumers get the whole retention time to return.
-      stored.committed_at = now.wall;
-    }
+    if (is_renamed && is_marked) undeleted[id.topic] = WasLeftDuringDeletion(*group, stored);
+    // This stores the time of a deletion. After an undelete, the retention time begins again.
+    if (is_renamed) stored.committed_at = now.wall;
     if (is_lowered || is_renamed) records.push_back(RecordOfOffset(name, id, stored));
   }
   if (records.empty()) return;
   const auto used = members_.TopicsInUse(name);
-  if (std::ranges::any_of(undeleted, [&](TopicId id) { return !used || used->contains(id); }))
-    reason = "a topic of the group was undeleted";
+  // These records come first. If only a first batch is stored, the marks remain for a retry.
+  std::vector<GroupRecord> first_offsets;
+  for (const auto& [topic, was_left] : undeleted) {
+    const bool is_used = !used || used->contains(topic);
+    if (is_used) reason = "a topic of the group was undeleted";
+    if (is_used || was_left) AddFirstOffsets(topics, name, *group, topic, now, first_offsets);
+  }
   if (reason != nullptr) RemoveKafkaMembers(runtime_, members_, name, reason, now);
   GroupRecordWriter writer = runtime_.NewWriter(now);
+  for (GroupRecord& record : first_offsets) writer.Put(std::move(record));
   for (GroupRecord& record : records) writer.Put(std::move(record));
   runtime_.Finish(writer, {}, now);
 }

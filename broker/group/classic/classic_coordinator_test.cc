@@ -201,6 +201,31 @@ TEST_F(StaticConsumerTest, AMemberThatReadASuccessorCannotOverwriteTheOffsetsOfA
   EXPECT_EQ(Fetched(Fetch("g", {old})), 5);
 }
 
+TEST_F(StaticConsumerTest, APartitionWithoutACommitStartsAtZeroAfterAnUndelete) {
+  ASSERT_EQ(CommitResult(Commit("g", a, 1, P("t", 0), 5)), v1::NONE);
+  SetTopic("t", 2, /*incarnation=*/2);
+  SetTopic("t", 2, /*incarnation=*/1);
+  EXPECT_EQ(Fetched(Fetch("g", {P("t", 0)})), 5);
+  EXPECT_EQ(Fetched(Fetch("g", {P("t", 1)})), 0);
+}
+
+TEST_F(StaticConsumerTest, AGroupThatBecameEmptyDuringTheDeletionStartsAtZeroToo) {
+  ASSERT_EQ(CommitResult(Commit("g", a, 1, P("t", 0), 5)), v1::NONE);
+  SetTopic("t", 2, /*incarnation=*/2);
+  Wait(Duration::Seconds(600));
+  SetTopic("t", 2, /*incarnation=*/1);
+  EXPECT_EQ(Fetched(Fetch("g", {P("t", 1)})), 0);
+}
+
+TEST_F(StaticConsumerTest, AGroupThatWasEmptyBeforeTheDeletionGetsNoNewOffsets) {
+  ASSERT_EQ(CommitResult(Commit("g", a, 1, P("t", 0), 5)), v1::NONE);
+  Wait(Duration::Seconds(600));
+  Wait(Duration::Seconds(1));
+  SetTopic("t", 2, /*incarnation=*/2);
+  SetTopic("t", 2, /*incarnation=*/1);
+  EXPECT_EQ(Fetched(Fetch("g", {P("t", 1)})), std::nullopt);
+}
+
 TEST_F(StaticConsumerTest, TheNextCoordinatorNoticesAnUndelete) {
   ASSERT_EQ(CommitResult(Commit("g", a, 1, P("t", 0), 5)), v1::NONE);
   SetTopic("t", 2, /*incarnation=*/2);

@@ -152,6 +152,10 @@ int Undelete(const Globals& globals, const UndeleteArguments& arguments) {
     }
     WarnOfRetention(session, topic->name());
     WarnOfRunningProducers(session);
+    std::cerr << "Start the producers only when the consumers read again. Until then, a Kafka "
+                 "consumer with auto.offset.reset=latest can skip new records in a partition for "
+                 "which it has never committed an offset."
+              << std::endl;
     if (topic->possible_loss().empty())
       return WaitForNewPartitions(session, globals, {topic->name()});
     std::cerr << "conclave: warning: " << topic->possible_loss()
