@@ -38,13 +38,7 @@ absl::Status CheckCount(const MetadataImage& image, const Topic& topic, int64_t 
     return MakeError(v1::INVALID_PARTITIONS, "topic ", topic.name, " can have at most ",
                      kMaxPartitionsPerTopic, " partitions; use several topics");
   }
-  const size_t in_all = image.visible_partition_count() + static_cast<size_t>(wanted - present);
-  if (in_all > kMaxPartitionsPerCluster) {
-    return MakeError(v1::INVALID_PARTITIONS, "the cluster has ", image.visible_partition_count(),
-                     " partitions; the limit is ", kMaxPartitionsPerCluster,
-                     ". Delete topics or request fewer partitions");
-  }
-  return absl::OkStatus();
+  return CheckRoomForPartitions(image, static_cast<size_t>(wanted - present));
 }
 
 }  // namespace

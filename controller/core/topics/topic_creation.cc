@@ -181,12 +181,7 @@ class TopicCreation {
                        kMaxPartitionsPerRequest,
                        " partitions in total; create this topic in another request");
     }
-    if (image_.visible_partition_count() + partitions_ + count > kMaxPartitionsPerCluster) {
-      return MakeError(v1::INVALID_PARTITIONS, "the cluster has ", image_.visible_partition_count(),
-                       " partitions; the limit is ", kMaxPartitionsPerCluster,
-                       ". Delete topics or request fewer partitions");
-    }
-    return absl::OkStatus();
+    return CheckRoomForPartitions(image_, partitions_ + count);
   }
 
   absl::StatusOr<Assignments> Place(const v1::NewTopic& topic) {

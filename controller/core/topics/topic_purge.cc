@@ -8,7 +8,6 @@
 #include "common/data/metadata/partition_tier.h"
 #include "controller/core/base/batch_builder.h"
 #include "controller/core/base/deleted_topics.h"
-#include "controller/core/topics/creation_limits.h"
 
 namespace conclave::controller {
 
@@ -63,14 +62,8 @@ void PurgeForNewPartitions(const MetadataImage& image, const MayPurge& may_purge
   for (const auto& [unix_ms, id] : image.deleted_topics()) {
     if (purged >= created) break;
     const Topic& topic = *image.FindTopicIncludingDeleted(id);
-    const bool is_cluster_full =
-        image.partition_count() + created - purged > kMaxPartitionsPerCluster;
-    if (!is_cluster_full &&
-        image.deleted_partition_count() - purged - topic.partitions.size() < kept)
-      break;
-    if (AwaitsOperator(image, *topic.deletion) ||
-        !(is_cluster_full || may_purge(topic.deletion->name)))
-      continue;
+    if (image.deleted_partition_count() - purged - topic.partitions.size() < kept) break;
+    if (AwaitsOperator(image, *topic.deletion) || !may_purge(topic.deletion->name)) continue;
     purged += topic.partitions.size();
     builder.Add(PurgeRecord(id, "new partitions need the room"));
   }

@@ -33,8 +33,7 @@ Batches PurgeDueTopics(const MetadataImage& image, const ReplicaReports& reports
 
 // Purges the oldest deleted topics until they have made room for the partitions that `batches`
 // create, and adds the records to `batches`. Without this, a client that creates and deletes topics
-// in a loop could exhaust the memory and the file descriptors of the brokers. It purges the
-// topics of other users only if the cluster would otherwise have more partitions than its limit.
+// in a loop could exhaust the memory and the file descriptors of the brokers.
 void PurgeForNewPartitions(const MetadataImage& image, const MayPurge& may_purge, Now now,
                            Batches& batches);
 

@@ -11,7 +11,6 @@
 #include "controller/core/base/batch_builder.h"
 #include "controller/core/base/deleted_topics.h"
 #include "controller/core/leadership/leadership_plan.h"
-#include "controller/core/topics/creation_limits.h"
 
 namespace conclave::controller {
 namespace {
@@ -60,14 +59,6 @@ absl::Status CheckNameIsFree(const MetadataImage& image, const std::string& name
                    " now. Choose a free name with --as NEW");
 }
 
-absl::Status CheckClusterHasRoom(const MetadataImage& image, const Topic& topic) {
-  if (image.visible_partition_count() + topic.partitions.size() <= kMaxPartitionsPerCluster)
-    return absl::OkStatus();
-  return MakeError(v1::INVALID_PARTITIONS, "the cluster has ", image.visible_partition_count(),
-                   " partitions; the limit is ", kMaxPartitionsPerCluster,
-                   ". Delete other topics first");
-}
-
 absl::Status LossNotAllowed(const std::string& name, const std::string& loss) {
   return WithCause(MakeError(v1::POLICY_VIOLATION, "topic ", name, " was not undeleted: ", loss,
                              ". Bring the missing brokers or disks back, and try again. To "
@@ -91,7 +82,6 @@ absl::StatusOr<Change<v1::UndeleteTopicResponse>> UndeleteTopic(
   change.response.set_possible_loss(DescribePossibleLoss(*topic));
   if (!topic->deletion) return change;
   RETURN_IF_ERROR(CheckNameIsFree(image, name));
-  RETURN_IF_ERROR(CheckClusterHasRoom(image, *topic));
   if (!request.allow_loss() && !change.response.possible_loss().empty())
     return LossNotAllowed(request.name(), change.response.possible_loss());
 
