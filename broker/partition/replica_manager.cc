@@ -492,7 +492,8 @@ void ReplicaManager::CheckRoomForOldLogs() {
   const FreeSpaceMonitor& space = opener_.space();
   const uint64_t wanted = DeletedTopicPolicy::Of(image_.ClusterConfigs()).free_bytes_min;
   const bool is_short = space.free_bytes() < std::max(wanted, space.reserved_bytes());
-  remover_.SetNeedsRoom(is_short);
+  // A lack of inodes purges no deleted topic, because anybody who creates partitions can cause it.
+  remover_.SetNeedsRoom(is_short || space.HasFewInodes());
   // The report makes the controller purge topics, so it needs the current settings.
   reporter_.SetShortOfSpace(is_short && lease_.IsMetadataCurrent());
   if (is_short && is_serving()) repair_.DeleteReplacedLogs(/*needs_room=*/true);

@@ -32,11 +32,12 @@ void DiskMonitor::Refresh(Duration running_write) {
   background_.Post([this] {
     const bool has_identity = fs_.Exists(JoinPath(directory_, kIdentityFileName)).value_or(true);
     const bool lacks_log = LacksWriteAheadLog(fs_, JoinPath(directory_, "raft"));
-    executor_.Post([this, has_identity, lacks_log, free = fs_.FreeBytes(directory_)] {
+    executor_.Post([this, has_identity, lacks_log, free = fs_.FreeBytes(directory_),
+                    inodes = fs_.CountInodes(directory_)] {
       lacks_log_ = lacks_log;
       has_identity_ = has_identity;
       had_identity_ = had_identity_ || has_identity;
-      OnRead(free);
+      OnRead(free, inodes);
     });
   });
 }
@@ -48,10 +49,12 @@ absl::Status DiskMonitor::CheckNotEmptied() const {
                    "again, or treat the controller's disk as lost");
 }
 
-void DiskMonitor::OnRead(const absl::StatusOr<uint64_t>& free) {
+void DiskMonitor::OnRead(const absl::StatusOr<uint64_t>& free,
+                         const absl::StatusOr<FileSystem::Inodes>& inodes) {
   const bool was_full = IsFull();
   is_reading_ = false;
-  read_error_ = free.status();
+  read_error_ = free.ok() ? inodes.status() : free.status();
+  if (inodes.ok()) inodes_ = *inodes;
   free_bytes_ = free.ok() ? std::optional(*free) : std::nullopt;
   LOG_IF(ERROR, IsFull() && !was_full)
       << Problem(absl::OkStatus())
@@ -68,6 +71,10 @@ std::string DiskMonitor::Problem(const absl::Status& last_snapshot) const {
         "somebody has removed the file raft/*.log in ", directory_,
         ", which is the Raft log. Do not stop all controllers at once. Restart them "
         "one by one, so that each copies the log from the others");
+  }
+  if (LacksInodes()) {
+    return absl::StrCat("the disk of ", directory_, " has ", inodes_.free,
+                        " inodes free, but a controller needs ", kMinFreeInodes, " for new files");
   }
   if (IsFull()) {
     return absl::StrCat("the disk of ", directory_, " has ", *free_bytes_,

@@ -24,6 +24,8 @@ class DiskMonitor {
  public:
   // With fewer free bytes, the disk counts as full. RocksDB may need this much for one new file.
   static constexpr uint64_t kMinFreeBytes = uint64_t{64} << 20;
+  // With fewer free inodes, the disk counts as full, too.
+  static constexpr uint64_t kMinFreeInodes = 100;
   // If a write of the log has been running for this long, the disk counts as hanging.
   static constexpr Duration kMaxWriteTime = Duration::Seconds(5);
 
@@ -36,7 +38,7 @@ class DiskMonitor {
 
   // Returns nullopt if the free space is not known.
   std::optional<uint64_t> free_bytes() const { return free_bytes_; }
-  bool IsFull() const { return free_bytes_ && *free_bytes_ < kMinFreeBytes; }
+  bool IsFull() const { return LacksInodes() || (free_bytes_ && *free_bytes_ < kMinFreeBytes); }
   bool Hangs() const { return running_write_ >= kMaxWriteTime; }
   // Returns an error if somebody has removed the files of the directory. The controller must then
   // end, because it would confirm changes that exist only in its open files.
@@ -46,7 +48,9 @@ class DiskMonitor {
   std::string Problem(const absl::Status& last_snapshot) const;
 
  private:
-  void OnRead(const absl::StatusOr<uint64_t>& free);
+  bool LacksInodes() const { return inodes_.total > 0 && inodes_.free < kMinFreeInodes; }
+  void OnRead(const absl::StatusOr<uint64_t>& free,
+              const absl::StatusOr<FileSystem::Inodes>& inodes);
 
   FileSystem& fs_;
   const std::string directory_;
@@ -58,6 +62,7 @@ class DiskMonitor {
   bool has_identity_ = false;
   bool lacks_log_ = false;
   std::optional<uint64_t> free_bytes_;
+  FileSystem::Inodes inodes_;
   absl::Status read_error_;
 };
 

@@ -34,6 +34,23 @@ TEST(DiskMonitorTest, ReportsAFullDiskAndAFailedSnapshot) {
   EXPECT_NE(problem_with(DiskMonitor::kMinFreeBytes * 2).find("raft/*.log"), std::string::npos);
 }
 
+TEST(DiskMonitorTest, ADiskWithoutInodesIsFull) {
+  struct DiskWithoutInodes : SimFileSystem {
+    absl::StatusOr<Inodes> CountInodes(const std::string&) override { return Inodes{5000, 7}; }
+  };
+  SimScheduler scheduler;
+  SimClock clock(scheduler);
+  SimExecutor executor(scheduler, clock);
+  DiskWithoutInodes fs;
+  ASSERT_TRUE(fs.CreateDirectory("data").ok());
+  DiskMonitor monitor(fs, "data", executor, executor);
+  monitor.Refresh(Duration());
+  scheduler.RunFor(Duration::Seconds(1));
+  EXPECT_TRUE(monitor.IsFull());
+  EXPECT_EQ(monitor.Problem(absl::OkStatus()),
+            "the disk of data has 7 inodes free, but a controller needs 100 for new files");
+}
+
 TEST(DiskMonitorTest, ReportsAWriteThatHangsUntilItEnds) {
   SimScheduler scheduler;
   SimClock clock(scheduler);

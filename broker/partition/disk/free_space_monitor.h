@@ -12,7 +12,8 @@
 namespace conclave::broker {
 
 // Decides whether the disk of the data directory has enough free space for new records. A reserve
-// stays free, so that the broker can still write what it needs to delete old records.
+// stays free, so that the broker can still write what it needs to delete old records. The disk
+// also has a reserve of inodes, unless the reserve of bytes is 0.
 //
 // Not thread-safe. `fs` must outlive this object.
 class FreeSpaceMonitor {
@@ -56,6 +57,9 @@ class FreeSpaceMonitor {
   // Returns true if replicas should free disk space by deleting local records that are already in
   // the bucket. This begins before Check() or CheckForNewReplica() fails.
   bool WantsUploadedSpace() const { return free_bytes_ / 2 < reserved_bytes(); }
+  // Returns true if logs should avoid small segments. This begins before Check() or
+  // CheckForNewReplica() fails for a lack of inodes.
+  bool HasFewInodes() const { return inodes_.free < 2 * kNewReplicaFactor * MinInodes(); }
   // Returns false if compaction must stop writing; Check() then returns the reason. Compaction may
   // use most of the reserve, because it frees space when it finishes a segment.
   bool HasRoomForCompaction() const { return status_.ok() || free_bytes_ >= min_bytes_ / 8; }
@@ -67,11 +71,17 @@ class FreeSpaceMonitor {
   absl::Status CheckForSetAside(uint64_t bytes) const;
 
  private:
+  // Returns how many inodes must stay free.
+  uint64_t MinInodes() const;
+  // Returns OUT_OF_RESOURCES if fewer than `needed` inodes are free. `rule` says what needs them.
+  absl::Status CheckInodes(uint64_t needed, const char* rule) const;
+
   FileSystem& fs_;
   const std::string directory_;
   uint64_t min_bytes_;
   const uint64_t shards_;
   uint64_t free_bytes_ = 0;
+  FileSystem::Inodes inodes_;
   absl::Status status_;
   absl::Status failure_;
   absl::Status status_for_new_replica_;

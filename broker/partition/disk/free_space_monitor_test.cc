@@ -47,6 +47,37 @@ TEST(FreeSpaceMonitorTest, HasAHigherLimitForNewReplicas) {
   EXPECT_TRUE(space.Check().ok());
 }
 
+class DiskWithInodes : public SimFileSystem {
+ public:
+  absl::StatusOr<Inodes> CountInodes(const std::string&) override { return inodes; }
+  Inodes inodes;
+};
+
+TEST(FreeSpaceMonitorTest, ADiskWithoutInodesIsFull) {
+  DiskWithInodes fs;
+  ASSERT_TRUE(fs.CreateDirectory("data").ok());
+  FreeSpaceMonitor space(fs, "data", 100);
+  // Returns how many of the three limits the disk has reached.
+  const auto limits_with = [&](uint64_t total, uint64_t free) {
+    fs.inodes = {total, free};
+    space.Refresh();
+    return int{space.HasFewInodes()} + int{!space.CheckForNewReplica().ok()} +
+           int{!space.Check().ok()};
+  };
+  EXPECT_EQ(limits_with(0, 0), 0) << "this file system has no limit";
+  EXPECT_EQ(limits_with(100'000'000, 80'000), 0);
+  EXPECT_EQ(limits_with(32'000, 8'000), 0);
+  EXPECT_EQ(limits_with(32'000, 7'999), 1);
+  EXPECT_EQ(limits_with(32'000, 3'999), 2);
+  EXPECT_EQ(limits_with(32'000, 999), 3);
+  EXPECT_EQ(ErrorCodeOf(space.Check()), v1::OUT_OF_RESOURCES);
+  EXPECT_NE(space.Check().message().find("999 of its 32000 inodes"), std::string::npos);
+  EXPECT_TRUE(space.HasRoomForCompaction()) << "compaction merges small segments";
+  EXPECT_EQ(limits_with(32'000, 1'000), 2);
+  space.SetMinBytes(0);
+  EXPECT_EQ(limits_with(32'000, 0), 0);
+}
+
 // A fast producer can use up the whole reserve between two regular refreshes.
 TEST(FreeSpaceMonitorTest, R28NoticesManyWritesBeforeTheNextRefresh) {
   SimFileSystem fs;

@@ -170,6 +170,14 @@ class FileSystem {
   // `path`.
   virtual absl::StatusOr<uint64_t> FreeBytes(const std::string& path) = 0;
 
+  // Each file and directory needs one inode. `total` is 0 if the disk has no limit for them.
+  struct Inodes {
+    uint64_t total = 0;
+    uint64_t free = 0;
+  };
+  // Returns the inodes of the disk that holds the directory `path`.
+  virtual absl::StatusOr<Inodes> CountInodes(const std::string& /*path*/) { return Inodes{}; }
+
   // Returns an id that changes with every boot of the machine. As long as it is the same,
   // everything that earlier processes have written is still there, synced or not. Empty: unknown.
   virtual std::string BootId() = 0;

@@ -439,6 +439,12 @@ absl::StatusOr<uint64_t> PosixFileSystem::FreeBytes(const std::string& path) {
   return uint64_t{info.f_bavail} * info.f_frsize;
 }
 
+absl::StatusOr<FileSystem::Inodes> PosixFileSystem::CountInodes(const std::string& path) {
+  struct statvfs info;
+  if (statvfs(path.c_str(), &info) != 0) return IoError("statvfs", path, errno);
+  return Inodes{.total = info.f_files, .free = info.f_favail};
+}
+
 std::string PosixFileSystem::BootId() {
   auto text = ReadFrom("/proc/sys/kernel/random/boot_id");
   if (!text.ok()) return "";

@@ -54,6 +54,7 @@ class PosixFileSystem : public FileSystem {
   absl::Status RemoveDirectory(const std::string& path) override;
   absl::StatusOr<bool> Exists(const std::string& path) override;
   absl::StatusOr<uint64_t> FreeBytes(const std::string& path) override;
+  absl::StatusOr<Inodes> CountInodes(const std::string& path) override;
   std::string BootId() override;
   absl::StatusOr<std::vector<DirectoryEntry>> List(const std::string& path) override;
   absl::StatusOr<std::unique_ptr<FileLock>> Lock(const std::string& path) override;
