@@ -40,6 +40,7 @@ PartitionLog::PartitionLog(FileSystem& fs, std::string directory, const OpenOpti
   files_.fs = &fs;
   files_.directory = std::move(directory);
   files_.config = options.config;
+  files_.segment_budget = options.segment_budget;
 }
 
 absl::Status PartitionLog::CreateFiles(FileSystem& fs, const std::string& directory) {
@@ -194,6 +195,7 @@ absl::Status PartitionLog::CheckWritable() {
 
 bool PartitionLog::HasRoomFor(const BatchHeader& first, const BatchHeader& header, size_t bytes,
                               WallTime now) const {
+  if (IsRollPostponed(files_, bytes, now)) return active().HasRoomFor(header, bytes);
   const int64_t first_ms = active().first_timestamp_ms().value_or(first.max_timestamp_ms);
   return active().size_bytes() + bytes <= static_cast<uint64_t>(config().segment_bytes) &&
          active().HasRoomFor(header, bytes) &&

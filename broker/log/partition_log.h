@@ -25,6 +25,7 @@
 #include "broker/log/changes/log_maintenance.h"
 #include "broker/log/changes/log_sync.h"
 #include "broker/log/changes/log_truncation.h"
+#include "broker/log/changes/segment_budget.h"
 #include "broker/log/checkpoints/compaction_state.h"
 #include "broker/log/derived/derived_log_state.h"
 #include "broker/log/derived/epoch_cache.h"
@@ -88,6 +89,8 @@ class PartitionLog {
     // Memory for the batches that this process appends as the leader; see LogTailCache. Must
     // outlive the log. nullptr: the log keeps no batches in memory.
     TailCacheBudget* tail_budget = nullptr;
+    // Must outlive the log. nullptr: the log never postpones a roll.
+    const SegmentBudget* segment_budget = nullptr;
     // The journal of the data directory, and the id of this log in the journal. nullptr: every sync
     // writes the segments.
     std::shared_ptr<journal::Journal> journal;

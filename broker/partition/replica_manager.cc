@@ -441,6 +441,7 @@ void ReplicaManager::EverySecond() {
   opener_.tail_budget().Tick();
   opener_.space().Refresh();
   if (!opener_.space().failure().ok()) return run_state_.Fail(opener_.space().failure());
+  opener_.UpdateSegmentBudget();
   opener_.write_failures().Expire(environment_.executor.clock().Now());
   if (!opener_.set_aside().entries().empty()) RefreshSetAside();
   if (!opener_.space().Check().ok()) {

@@ -12,6 +12,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/log/changes/log_config.h"
+#include "broker/log/changes/segment_budget.h"
 #include "broker/log/checkpoints/compaction_state.h"
 #include "broker/log/derived/derived_log_state.h"
 #include "broker/log/derived/producer_state.h"
@@ -52,6 +53,7 @@ struct LogFiles {
   FileSystem* fs = nullptr;
   std::string directory;
   LogConfig config;
+  const SegmentBudget* segment_budget = nullptr;
   // The segments, the oldest first; never empty. They include segments below the log start that
   // await deletion.
   std::vector<std::unique_ptr<Segment>> segments;

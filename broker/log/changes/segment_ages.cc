@@ -26,20 +26,31 @@ bool IsTooOld(const Segment& segment, const LogConfig& config, WallTime now) {
   return now.unix_millis() - newest.unix_millis() > config.retention_age->milliseconds();
 }
 
-}  // namespace
-
-bool IsPlausibleTimestamp(int64_t timestamp_ms, WallTime now) {
-  return timestamp_ms <= now.unix_millis() && timestamp_ms >= kMinPlausibleMs;
-}
-
-bool IsNewestSegmentAged(const LogFiles& log, WallTime now) {
+bool HasNewestSegmentAge(const LogFiles& log, Duration age, WallTime now) {
   const auto first = log.active().first_timestamp_ms();
   // The replay of the journal passes no time, so it never rolls a segment because of its age.
   if (!first || now == WallTime()) return false;
   const int64_t since = log.active_since ? log.active_since->unix_millis() : *first;
   // A wrong timestamp or a corrected clock can put the beginning far into the future. The age is
   // unknown then, and the segment ends, because it might otherwise stay open for years.
-  return std::abs(now.unix_millis() - since) >= log.config.segment_age.milliseconds();
+  return std::abs(now.unix_millis() - since) >= age.milliseconds();
+}
+
+}  // namespace
+
+bool IsPlausibleTimestamp(int64_t timestamp_ms, WallTime now) {
+  return timestamp_ms <= now.unix_millis() && timestamp_ms >= kMinPlausibleMs;
+}
+
+bool IsRollPostponed(const LogFiles& log, uint64_t bytes, WallTime now) {
+  return log.segment_budget != nullptr && log.segment_budget->IsUsedUp() &&
+         log.segments.size() >= SegmentBudget::kSegmentsOfEachLog &&
+         log.active().size_bytes() + bytes < SegmentBudget::kMinSegmentBytes &&
+         !HasNewestSegmentAge(log, SegmentBudget::kMinSegmentAge, now);
+}
+
+bool IsNewestSegmentAged(const LogFiles& log, WallTime now) {
+  return HasNewestSegmentAge(log, log.config.segment_age, now) && !IsRollPostponed(log, 0, now);
 }
 
 bool ExceedsSegmentSpan(const LogConfig& config, int64_t first_ms, int64_t timestamp_ms,

@@ -21,7 +21,12 @@ namespace conclave::log {
 // Returns true if the age of records may be computed from this timestamp.
 bool IsPlausibleTimestamp(int64_t timestamp_ms, WallTime now);
 
-// Returns true if the newest segment has records and has reached the age `segment.ms`.
+// Returns true if the newest segment must take `bytes` more, whatever `segment.bytes` and
+// `segment.ms` say; see SegmentBudget.
+bool IsRollPostponed(const LogFiles& log, uint64_t bytes, WallTime now);
+
+// Returns true if the newest segment has records and has reached the age `segment.ms`, unless its
+// roll is postponed.
 bool IsNewestSegmentAged(const LogFiles& log, WallTime now);
 
 // Returns true if a batch with `timestamp_ms` must not join a segment that begins at `first_ms`,

@@ -19,6 +19,7 @@ ReplicaOpener::ReplicaOpener(const Options& options, std::shared_ptr<DataDirecto
       space_(fs, directory_->path(), options.free_bytes_min, options.shards),
       set_aside_(fs, space_, directory_->set_aside_path()),
       tail_budget_(options.tail_memory),
+      segment_budget_(options.shards),
       context_{
           options.self, options.replica_lag_time_max, clock, space_, write_failures_, set_aside_,
           delays} {
@@ -39,9 +40,27 @@ void ReplicaOpener::SetLagTimeMax(Duration time) {
   });
 }
 
+void ReplicaOpener::UpdateSegmentBudget() {
+  // A count visits every replica, so it does not run each time.
+  constexpr uint64_t kUpdatesPerCount = 5;
+  if (budget_updates_++ % kUpdatesPerCount == 0) {
+    segment_count_ = 0;
+    partitions_.ForEachReplica(
+        [this](Replica& replica) { segment_count_ += replica.log().segment_count(); });
+  }
+  const bool was_used_up = segment_budget_.IsUsedUp();
+  segment_budget_.Update(segment_count_, space_.HasFewInodes());
+  LOG_IF(WARNING, segment_budget_.IsUsedUp() && !was_used_up)
+      << "the directory " << directory_->path() << " has "
+      << (space_.HasFewInodes() ? "few free inodes" : "very many segments")
+      << ", so small segments may now stay open longer than segment.bytes and segment.ms allow. "
+         "Look for topics with tiny values of these settings";
+}
+
 log::PartitionLog::OpenOptions ReplicaOpener::OptionsFor(const PartitionId& id, Origin origin) {
   log::PartitionLog::OpenOptions open;
   open.tail_budget = &tail_budget_;
+  open.segment_budget = &segment_budget_;
   open.journal = directory_->journal();
   open.id = id;
   switch (origin) {

@@ -10,6 +10,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "broker/log/changes/segment_budget.h"
 #include "broker/log/checkpoints/partition_file.h"
 #include "broker/log/log_tail_cache.h"
 #include "broker/log/partition_log.h"
@@ -77,6 +78,9 @@ class ReplicaOpener {
   absl::Status Add(const std::string& directory, const log::PartitionIdentity& identity,
                    OpenedLog log, Origin origin);
 
+  // Updates the budget for small segments. Call this once a second, after space().Refresh().
+  void UpdateSegmentBudget();
+
   log::TailCacheBudget& tail_budget() { return tail_budget_; }
   FreeSpaceMonitor& space() { return space_; }
   const FreeSpaceMonitor& space() const { return space_; }
@@ -95,6 +99,10 @@ class ReplicaOpener {
   TruncatedRecordStore set_aside_;
   TrafficByTopic traffic_;
   log::TailCacheBudget tail_budget_;
+  log::SegmentBudget segment_budget_;
+  uint64_t budget_updates_ = 0;
+  // The number of segments in all open logs, when they were last counted.
+  size_t segment_count_ = 0;
   ReplicaContext context_;
   std::function<void(const PartitionId&)> on_damage_;
   uint64_t last_incarnation_ = 0;
