@@ -29,7 +29,6 @@ class SmallSegmentsTest : public ::testing::Test {
  protected:
   SmallSegmentsTest() : fs_(1) {
     budget_.Update(SegmentBudget::kSegmentsPerDirectory, false);
-    log_testing::Open(fs_, {});
     PartitionLog::OpenOptions options;
     options.config.segment_bytes = 1024;
     options.config.segment_age = Duration::Milliseconds(1);

@@ -10,6 +10,7 @@ namespace {
 
 class TopicsTest : public ::testing::Test, protected CoreHarness {
  protected:
+  explicit TopicsTest(FeatureLevel level = kFirstLevel) : CoreHarness(level) {}
   void SetUp() override {
     for (int broker : {1, 2, 3}) Start(broker);
   }
@@ -222,6 +223,32 @@ TEST_F(TopicsTest, TheClusterHasAMaximumNumberOfPartitions) {
   }
   EXPECT_EQ(core.committed().partition_count(), kMaxPartitionsPerCluster);
   EXPECT_EQ(CodeOf(WithCounts("more", 1, 1)), v1::INVALID_PARTITIONS);
+}
+
+class TopicsWithUndeleteTest : public TopicsTest {
+ protected:
+  TopicsWithUndeleteTest() : TopicsTest(kUndeleteLevel) {}
+};
+
+TEST_F(TopicsWithUndeleteTest, AFullClusterRefusesNewPartitionsAndKeepsItsDeletedTopics) {
+  Send({WithCounts("payments", 1, 1)});
+  v1::DeleteTopicsRequest deletion;
+  deletion.add_names("payments");
+  Do(core.DeleteTopics(deletion, Requester::kUser, now));
+  Commit();
+  for (int i = 0; i < 19; ++i) {
+    ASSERT_EQ(CodeOf(WithCounts("t" + std::to_string(i), kMaxPartitionsPerRequest, 1)), v1::NONE);
+  }
+  const v1::Error error = Send({WithCounts("last", kMaxPartitionsPerRequest, 1)}).topics(0).error();
+  EXPECT_EQ(error.code(), v1::INVALID_PARTITIONS);
+  EXPECT_NE(error.message().find("including 1 of deleted topics"), std::string::npos);
+  EXPECT_NE(error.message().find("--purge --id ID"), std::string::npos);
+  ASSERT_EQ(CodeOf(WithCounts("last", kMaxPartitionsPerRequest - 1, 1)), v1::NONE);
+  EXPECT_EQ(Grow("last", kMaxPartitionsPerRequest), v1::INVALID_PARTITIONS);
+
+  v1::UndeleteTopicRequest undeletion;
+  undeletion.set_name("payments");
+  EXPECT_EQ(core.UndeleteTopic(undeletion, now).status(), absl::OkStatus());
 }
 
 TEST_F(TopicsTest, AssignmentsAreChecked) {

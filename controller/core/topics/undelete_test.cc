@@ -9,7 +9,6 @@
 #include "controller/core/health/stop_check.h"
 #include "controller/core/invariants.h"
 #include "controller/core/recovery/recovered_metadata.h"
-#include "controller/core/topics/creation_limits.h"
 #include "controller/core/topics/topic_purge.h"
 
 namespace conclave::controller {
@@ -188,34 +187,6 @@ TEST_F(UndeleteTest, ANewTopicPurgesOnlyWhatItsCreatorMayDelete) {
   Commit();
   EXPECT_NE(image().FindTopicIncludingDeleted(foreign), nullptr);
   EXPECT_EQ(image().FindTopicIncludingDeleted(own), nullptr);
-}
-
-TEST_F(UndeleteTest, AFullClusterRefusesNewPartitionsAndKeepsItsDeletedTopics) {
-  const auto create = [this](const std::string& name, int32_t partitions) {
-    v1::CreateTopicsRequest request;
-    v1::NewTopic& topic = *request.add_topics();
-    topic.set_name(name);
-    topic.set_partitions(partitions);
-    topic.set_replication_factor(1);
-    const auto response = Do(core.CreateTopics(request, Requester::kUser, now));
-    Commit();
-    return response.topics(0).error();
-  };
-  Create("payments", {{1}});
-  Delete("payments");
-  for (int i = 0; i < 19; ++i)
-    ASSERT_EQ(create("t" + std::to_string(i), kMaxPartitionsPerRequest).code(), v1::NONE);
-  const v1::Error refusal = create("last", kMaxPartitionsPerRequest);
-  EXPECT_EQ(refusal.code(), v1::INVALID_PARTITIONS);
-  EXPECT_THAT(refusal.message(), HasSubstr("including 1 of deleted topics"));
-  EXPECT_THAT(refusal.message(), HasSubstr("--purge --id ID"));
-
-  ASSERT_EQ(create("last", kMaxPartitionsPerRequest - 1).code(), v1::NONE);
-  v1::CreatePartitionsRequest growth;
-  growth.set_topic("last");
-  growth.set_partitions(kMaxPartitionsPerRequest);
-  EXPECT_EQ(ErrorCodeOf(core.CreatePartitions(growth, now).status()), v1::INVALID_PARTITIONS);
-  EXPECT_EQ(Undelete("payments"), v1::NONE);
 }
 
 TEST_F(UndeleteTest, ATopicThatWasDeletedBeforeARecoveryIsNeverPurgedByTheCluster) {
