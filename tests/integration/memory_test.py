@@ -22,7 +22,7 @@ import h2.exceptions
 
 import test_main
 from conclave_cluster import current_grpc_prefix
-from inflated_requests import DISTINCT, NAME, NEW_NAME, GrpcRequests, KafkaRequests, TooLarge, delimited
+from inflated_requests import DISTINCT, NAME, NEW_NAME, GrpcRequests, KafkaRequests, TooLarge, delimited, varint
 from kafka_wire import APIS, ERRORS, KafkaConnection
 from manual_cluster import must
 from reflection import Reflected
@@ -426,6 +426,36 @@ class HostileUserTest(AttackedCluster):
 
     def test_one_user_cannot_take_all_memory_for_transactional_ids(self):
         self.check_stored_share(self.store_id)
+
+    def new_producer(self, name):
+        """Returns the fields with which a gRPC request names a new transactional producer of "app"."""
+        def is_created():
+            with self.kafka("app") as connection:
+                producer.update(connection.ask(
+                    "InitProducerId", transactional_id=name, transaction_timeout_ms=600_000,
+                    producer_id=-1, producer_epoch=-1))
+            return ERRORS[producer["error_code"]] == "NONE"
+
+        producer = {}
+        wait_until(is_created, "the transactional id has no unfinished transaction", timeout=120)
+        return (delimited(1, name) + b"\x10" + varint(producer["producer_id"])
+                + b"\x18" + varint(producer["producer_epoch"]))
+
+    def transaction_call(self, method):
+        return self.channels["app"].unary_unary(f"/conclave.v1.TransactionService/{method}")
+
+    def test_the_markers_of_many_transactions_need_little_memory(self):
+        names = list(itertools.islice(self.names, 200))
+        producers = [self.new_producer(name) for name in names]
+        groups = b"".join(delimited(5, b"n%d" % number) for number in range(100))
+        for producer in producers:
+            self.transaction_call("AddToTransaction")(producer + groups, timeout=30)
+        with self.within(100):
+            for abort in [self.transaction_call("EndTransaction").future(it, timeout=60) for it in producers]:
+                abort.result()
+            self.assert_serves_others()
+            for name in names:
+                self.new_producer(name)
 
     def test_one_user_cannot_take_all_memory_for_members(self):
         def join(user, source, size):

@@ -14,20 +14,25 @@ namespace {
 
 constexpr Duration kShortestMarkerPause = Duration::Milliseconds(10);
 constexpr Duration kLongestMarkerPause = Duration::Seconds(1);
+// The appends to so many partitions need about as much memory as the call itself.
+constexpr size_t kPartitionsPerWeight = 32;
 
 }  // namespace
 
 MarkerSender::MarkerSender(transaction::WriteMarkers markers, LeaderEpoch coordinator_epoch,
-                           InterBrokerClient& peers, std::function<void()> done)
+                           std::string owner, InterBrokerClient& peers, PeerCallLimiter& limiter,
+                           std::function<void()> done)
     : markers_(std::move(markers)),
       coordinator_epoch_(coordinator_epoch),
+      owner_(std::move(owner)),
       peers_(peers),
+      limiter_(limiter),
       done_(std::move(done)),
       started_at_(peers.executor().clock().Now()) {}
 
 void MarkerSender::Start() {
-  SendToPartitions({markers_.partitions.begin(), markers_.partitions.end()});
-  for (const std::string& group : markers_.groups) SendToGroup(group);
+  SendToPartitions({markers_.partitions.begin(), markers_.partitions.end()}, /*is_retry=*/false);
+  for (const std::string& group : markers_.groups) SendToGroup(group, /*is_retry=*/false);
 }
 
 bool MarkerSender::IsDeleted(const PartitionId& id) const {
@@ -40,25 +45,44 @@ std::string MarkerSender::NameOf(const PartitionId& id) const {
   return topic == nullptr ? ToString(id) : absl::StrCat(topic->name, "-", id.index.value());
 }
 
-void MarkerSender::SendToPartitions(const std::vector<PartitionId>& partitions) {
+std::string MarkerSender::EndpointOf(const PartitionId& id) const {
+  return peers_.LeaderOf(id).value_or("");
+}
+
+template <class Call>
+void MarkerSender::Enqueue(const std::string& endpoint, bool is_retry, size_t weight, Call call) {
+  limiter_.Add({owner_, endpoint, is_retry}, weight,
+               [alive = lifetime_.Watch(), call = std::move(call)](const Finish& finish) {
+                 if (alive.expired()) return finish(Duration());
+                 call(finish);
+               });
+}
+
+void MarkerSender::SendToPartitions(const std::vector<PartitionId>& partitions, bool is_retry) {
   std::map<std::string, std::vector<PartitionId>> by_leader;
-  std::vector<PartitionId> leaderless;
   for (const PartitionId& id : partitions) {
     if (IsDeleted(id)) {
       markers_.partitions.erase(id);
-    } else if (const auto leader = peers_.LeaderOf(id); leader.ok()) {
-      by_leader[*leader].push_back(id);
     } else {
-      leaderless.push_back(id);
+      by_leader[EndpointOf(id)].push_back(id);
     }
   }
-  for (const auto& [leader, led] : by_leader) SendToLeader(leader, led);
-  if (!leaderless.empty()) SendToLeader(peers_.LeaderOf(leaderless.front()), leaderless);
+  for (const auto& [leader, led] : by_leader) {
+    Enqueue(leader, is_retry, 1 + led.size() / kPartitionsPerWeight,
+            [this, leader, led, is_retry](const Finish& finish) {
+              const auto is_unmoved = [&](const PartitionId& id) {
+                return EndpointOf(id) == leader;
+              };
+              if (std::ranges::all_of(led, is_unmoved)) return CallLeader(led, finish);
+              // A leader has changed while the call waited.
+              finish(Duration());
+              SendToPartitions(led, is_retry);
+            });
+  }
   if (markers_.partitions.empty() && markers_.groups.empty()) Retry([this] { FinishIfDone(); });
 }
 
-void MarkerSender::SendToLeader(const absl::StatusOr<std::string>& leader,
-                                const std::vector<PartitionId>& partitions) {
+void MarkerSender::CallLeader(const std::vector<PartitionId>& partitions, const Finish& finish) {
   v1::WriteMarkersRequest request;
   request.set_producer_id(markers_.marker.producer_id.value());
   request.set_producer_epoch(markers_.marker.producer_epoch.value());
@@ -70,31 +94,43 @@ void MarkerSender::SendToLeader(const absl::StatusOr<std::string>& leader,
     partition.set_topic_id(id.topic.ToBytes());
     partition.set_partition(id.index.value());
   }
-  peers_.Call(
-      leader, peer_methods::kWriteMarkers, std::move(request),
-      lifetime_.Guard([this, partitions](const absl::StatusOr<v1::WriteMarkersResponse>& response) {
-        std::vector<PartitionId> failed;
-        for (int i = 0; i < std::ssize(partitions); ++i) {
-          const PartitionId& id = partitions[static_cast<size_t>(i)];
-          absl::Status status = response.status();
-          if (status.ok())
-            status = i < response->partitions_size()
-                         ? StatusFromError(response->partitions(i).error())
-                         : MalformedMessage("WriteMarkers");
-          if (status.ok()) {
-            markers_.partitions.erase(id);
-            continue;
-          }
-          if (failed.empty())
-            last_error_ = absl::StrCat("partition ", NameOf(id), ": ", Describe(status));
-          failed.push_back(id);
-        }
-        if (failed.empty()) return FinishIfDone();
-        Retry([this, failed] { SendToPartitions(failed); });
-      }));
+  peers_.Call(peers_.LeaderOf(partitions.front()), peer_methods::kWriteMarkers, std::move(request),
+              [this, alive = lifetime_.Watch(), partitions, finish](const auto& response) {
+                if (alive.expired()) return finish(Duration());
+                const std::vector<PartitionId> failed = RemoveWritten(partitions, response);
+                finish(failed.empty() ? Duration() : RetryPause());
+                if (failed.empty()) return FinishIfDone();
+                Retry([this, failed] { SendToPartitions(failed, /*is_retry=*/true); });
+              });
 }
 
-void MarkerSender::SendToGroup(const std::string& group) {
+std::vector<PartitionId> MarkerSender::RemoveWritten(
+    const std::vector<PartitionId>& partitions,
+    const absl::StatusOr<v1::WriteMarkersResponse>& response) {
+  std::vector<PartitionId> failed;
+  for (int i = 0; i < std::ssize(partitions); ++i) {
+    const PartitionId& id = partitions[static_cast<size_t>(i)];
+    absl::Status status = response.status();
+    if (status.ok())
+      status = i < response->partitions_size() ? StatusFromError(response->partitions(i).error())
+                                               : MalformedMessage("WriteMarkers");
+    if (status.ok()) {
+      markers_.partitions.erase(id);
+      continue;
+    }
+    if (failed.empty())
+      last_error_ = absl::StrCat("partition ", NameOf(id), ": ", Describe(status));
+    failed.push_back(id);
+  }
+  return failed;
+}
+
+void MarkerSender::SendToGroup(const std::string& group, bool is_retry) {
+  Enqueue(peers_.CoordinatorOf(kConsumerOffsetsTopic, group).value_or(""), is_retry, /*weight=*/1,
+          [this, group](const Finish& finish) { CallCoordinator(group, finish); });
+}
+
+void MarkerSender::CallCoordinator(const std::string& group, const Finish& finish) {
   v1::EndGroupTransactionRequest request;
   request.set_group(group);
   request.set_producer_id(markers_.marker.producer_id.value());
@@ -102,21 +138,25 @@ void MarkerSender::SendToGroup(const std::string& group) {
   request.set_commit(markers_.marker.is_commit);
   peers_.Call(peers_.CoordinatorOf(kConsumerOffsetsTopic, group),
               peer_methods::kEndGroupTransaction, std::move(request),
-              lifetime_.Guard([this, group](const auto& response) {
+              [this, alive = lifetime_.Watch(), group, finish](const auto& response) {
+                if (alive.expired()) return finish(Duration());
+                finish(response.ok() ? Duration() : RetryPause());
                 if (!response.ok()) {
                   last_error_ = absl::StrCat("group ", group, ": ", Describe(response.status()));
-                  return Retry([this, group] { SendToGroup(group); });
+                  return Retry([this, group] { SendToGroup(group, /*is_retry=*/true); });
                 }
                 markers_.groups.erase(group);
                 FinishIfDone();
-              }));
+              });
+}
+
+Duration MarkerSender::RetryPause() const {
+  return std::clamp((peers_.executor().clock().Now() - started_at_) / 10, kShortestMarkerPause,
+                    kLongestMarkerPause);
 }
 
 void MarkerSender::Retry(std::function<void()> task) {
-  Executor& executor = peers_.executor();
-  const Duration pause = std::clamp((executor.clock().Now() - started_at_) / 10,
-                                    kShortestMarkerPause, kLongestMarkerPause);
-  executor.PostAfter(pause, lifetime_.Guard(std::move(task)));
+  peers_.executor().PostAfter(RetryPause(), lifetime_.Guard(std::move(task)));
 }
 
 void MarkerSender::FinishIfDone() {

@@ -69,30 +69,40 @@ void OrphanTransactionAborter::Check() {
 }
 
 void OrphanTransactionAborter::Ask(ProducerId producer, const Places& places) {
+  if (!waiting_.insert(producer).second) return;
   std::map<PartitionId, Offset> last_offsets;
   for (const auto& [id, first_offset] : places.partitions)
     last_offsets[id] = LastOffsetOf(*replicas_.Find(id), producer);
-  v1::FindTransactionRequest request;
-  request.set_producer_id(producer.value());
-  peers_.Call(peers_.CoordinatorOf(producer), peer_methods::kFindTransaction, std::move(request),
-              [this, producer, last_offsets, groups = places.groups](
-                  const absl::StatusOr<v1::TransactionDescription>& result) mutable {
-                // After any other error, the next check asks again.
-                if (!result.ok() && ErrorCodeOf(result.status()) != v1::TRANSACTIONAL_ID_NOT_FOUND)
-                  return;
-                const v1::TransactionDescription unfinished =
-                    result.value_or(v1::TransactionDescription());
-                for (const v1::TransactionPartition& each : unfinished.partitions()) {
-                  last_offsets.erase({TopicId::FromBytes(each.topic_id()).value_or(TopicId()),
-                                      PartitionIndex(each.partition())});
-                }
-                for (const std::string& group : unfinished.groups())
-                  groups.erase({group, unfinished.number()});
-                for (const auto& [id, last_offset] : last_offsets)
-                  EndInPartition(producer, id, last_offset);
-                for (const auto& [group, number] : groups)
-                  groups_.AbortTransaction(group, producer, number);
-              });
+  const auto call = [this, producer, places, last_offsets](const PeerCallLimiter::Finish& finish) {
+    waiting_.erase(producer);
+    v1::FindTransactionRequest request;
+    request.set_producer_id(producer.value());
+    peers_.Call(peers_.CoordinatorOf(producer), peer_methods::kFindTransaction, std::move(request),
+                [this, producer, places, last_offsets, finish](const auto& answer) {
+                  finish(Duration());
+                  EndOrphans(producer, places, last_offsets, answer);
+                });
+  };
+  // A partition does not know the user of a producer.
+  calls_.Add({.user = "", .endpoint = peers_.CoordinatorOf(producer).value_or("")}, /*weight=*/1,
+             call);
+}
+
+void OrphanTransactionAborter::EndOrphans(
+    ProducerId producer, Places places, std::map<PartitionId, Offset> last_offsets,
+    const absl::StatusOr<v1::TransactionDescription>& answer) {
+  // After any other error, the next check asks again.
+  if (!answer.ok() && ErrorCodeOf(answer.status()) != v1::TRANSACTIONAL_ID_NOT_FOUND) return;
+  const v1::TransactionDescription unfinished = answer.value_or(v1::TransactionDescription());
+  for (const v1::TransactionPartition& each : unfinished.partitions()) {
+    last_offsets.erase({TopicId::FromBytes(each.topic_id()).value_or(TopicId()),
+                        PartitionIndex(each.partition())});
+  }
+  for (const std::string& group : unfinished.groups())
+    places.groups.erase({group, unfinished.number()});
+  for (const auto& [id, last_offset] : last_offsets) EndInPartition(producer, id, last_offset);
+  for (const auto& [group, number] : places.groups)
+    groups_.AbortTransaction(group, producer, number);
 }
 
 void OrphanTransactionAborter::EndInPartition(ProducerId producer, const PartitionId& id,

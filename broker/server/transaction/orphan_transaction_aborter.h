@@ -10,9 +10,11 @@
 #include <utility>
 #include <vector>
 
+#include "absl/status/statusor.h"
 #include "broker/partition/replica_manager.h"
 #include "broker/server/coordinator/inter_broker_client.h"
 #include "broker/server/group/group_service.h"
+#include "broker/server/transaction/peer_call_limiter.h"
 #include "common/base/types/ids.h"
 #include "common/data/metadata/partition.h"
 #include "conclave/v1/transaction.pb.h"
@@ -42,7 +44,8 @@ class OrphanTransactionAborter {
       : replicas_(replicas),
         groups_(groups),
         peers_(peers),
-        has_committed_(std::move(has_committed)) {}
+        has_committed_(std::move(has_committed)),
+        calls_(peers.executor()) {}
 
   // Starts the regular checks.
   void Start();
@@ -60,7 +63,11 @@ class OrphanTransactionAborter {
 
   std::map<ProducerId, Places> FindOpen() const;
   void Check();
+  // Queues a question to the producer's coordinator, unless an earlier one still waits.
   void Ask(ProducerId producer, const Places& places);
+  // Ends the transaction in those `places` that the coordinator's answer does not name.
+  void EndOrphans(ProducerId producer, Places places, std::map<PartitionId, Offset> last_offsets,
+                  const absl::StatusOr<v1::TransactionDescription>& answer);
   // Ends the transaction, unless the producer has written to the partition after `last_offset`.
   void EndInPartition(ProducerId producer, const PartitionId& id, Offset last_offset);
 
@@ -68,6 +75,9 @@ class OrphanTransactionAborter {
   GroupService& groups_;
   InterBrokerClient& peers_;
   const HasCommitted has_committed_;
+  PeerCallLimiter calls_;
+  // The producers whose question waits in `calls_`.
+  std::set<ProducerId> waiting_;
   std::map<ProducerId, Places> at_last_check_;
   uint64_t found_ = 0;
 };

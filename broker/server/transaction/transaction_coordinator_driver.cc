@@ -16,9 +16,14 @@ size_t BytesOfId(const std::string& id) { return (kStateCopies + 1) * (320 + id.
 template <class Groups>
 size_t BytesOfParticipants(size_t partitions, const Groups& groups) {
   constexpr size_t kEntryBytes = 64;
-  size_t bytes = partitions * kEntryBytes;
-  for (const std::string& group : groups) bytes += kEntryBytes + group.size();
-  return kStateCopies * bytes;
+  // At the end of the transaction, each group has a call that waits in the PeerCallLimiter.
+  constexpr size_t kWaitingCallBytes = 160;
+  // The MarkerSender has a further copy of the participants.
+  constexpr size_t kCopies = kStateCopies + 1;
+  size_t bytes = kCopies * partitions * kEntryBytes;
+  for (const std::string& group : groups)
+    bytes += kCopies * (kEntryBytes + group.size()) + kWaitingCallBytes + group.size();
+  return bytes;
 }
 
 }  // namespace
@@ -26,11 +31,13 @@ size_t BytesOfParticipants(size_t partitions, const Groups& groups) {
 TransactionCoordinatorDriver::TransactionCoordinatorDriver(
     std::unique_ptr<Leadership> leadership, const transaction::TransactionConfig& config,
     transaction::TransactionCoordinator::Counters& counters, OnReply on_reply,
-    const MetadataImage& image, InterBrokerClient& peers, CoordinatorMemory& memory)
+    const MetadataImage& image, InterBrokerClient& peers, PeerCallLimiter& marker_calls,
+    CoordinatorMemory& memory)
     : CoordinatorDriver(transaction::kTransactions, std::move(leadership), image, peers.executor(),
                         memory),
       on_reply_(std::move(on_reply)),
       peers_(peers),
+      marker_calls_(marker_calls),
       coordinator_(config, counters) {}
 
 const MarkerSender* TransactionCoordinatorDriver::FindSender(
@@ -87,8 +94,10 @@ void TransactionCoordinatorDriver::Write(transaction::WriteMarkers markers) {
     senders_.erase(id);
     Coordinator()->MarkersWritten(id, number, Now());
   };
-  (senders_[id] = std::make_unique<MarkerSender>(std::move(markers), epoch(), peers_, done))
-      ->Start();
+  auto& sender = senders_[id];
+  sender = std::make_unique<MarkerSender>(std::move(markers), epoch(), tracker().OwnerOf(id),
+                                          peers_, marker_calls_, done);
+  sender->Start();
 }
 
 }  // namespace conclave::broker

@@ -14,6 +14,7 @@
 #include "broker/server/coordinator/inter_broker_client.h"
 #include "broker/server/coordinator/state_memory_tracker.h"
 #include "broker/server/transaction/marker_sender.h"
+#include "broker/server/transaction/peer_call_limiter.h"
 #include "broker/transaction/image.h"
 #include "broker/transaction/runtime_types.h"
 #include "broker/transaction/transaction_config.h"
@@ -34,7 +35,8 @@ class TransactionCoordinatorDriver final : public CoordinatorDriver {
                                const transaction::TransactionConfig& config,
                                transaction::TransactionCoordinator::Counters& counters,
                                OnReply on_reply, const MetadataImage& image,
-                               InterBrokerClient& peers, CoordinatorMemory& memory);
+                               InterBrokerClient& peers, PeerCallLimiter& marker_calls,
+                               CoordinatorMemory& memory);
 
   Handle<transaction::TransactionCoordinator> Coordinator() { return {*this, coordinator_}; }
   const transaction::TransactionImage& transactions() const { return coordinator_.committed(); }
@@ -57,6 +59,7 @@ class TransactionCoordinatorDriver final : public CoordinatorDriver {
 
   const OnReply on_reply_;
   InterBrokerClient& peers_;
+  PeerCallLimiter& marker_calls_;
   transaction::TransactionCoordinator coordinator_;
   std::map<std::string, std::unique_ptr<MarkerSender>> senders_;
 };

@@ -33,8 +33,9 @@ std::string DelayOf(const v1::TransactionDescription& summary, const MarkerSende
                     MonotonicTime now) {
   if (sender != nullptr) {
     if (now - sender->started_at() < kDelayThreshold) return "";
-    return "its coordinator cannot write a marker to " +
-           (sender->last_error().empty() ? "all partitions" : sender->last_error());
+    if (sender->last_error().empty())
+      return "its markers wait behind those of other transactions of the same user";
+    return "its coordinator cannot write a marker to " + sender->last_error();
   }
   if (summary.age_ms() < summary.timeout_ms() + kDelayThreshold.milliseconds()) return "";
   return absl::StrCat("its timeout has passed, but its coordinator cannot write to ",
@@ -50,6 +51,7 @@ TransactionService::TransactionService(const transaction::TransactionConfig& con
       random_(random),
       replicas_(replicas),
       peers_(peers),
+      marker_calls_(peers.executor()),
       memory_(memory),
       offsets_topic_(group::kGroups, replicas, controllers, peers.executor()),
       coordinators_(transaction::kTransactions,
@@ -75,7 +77,7 @@ std::shared_ptr<TransactionCoordinatorDriver> TransactionService::MakeDriver(
   }
   return std::make_shared<TransactionCoordinatorDriver>(
       std::move(leadership), config, counters_, std::bind_front(&TransactionService::OnReply, this),
-      replicas_.image(), peers_, memory_);
+      replicas_.image(), peers_, marker_calls_, memory_);
 }
 
 void TransactionService::OnMetadata() {

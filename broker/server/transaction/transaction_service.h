@@ -12,6 +12,7 @@
 #include "broker/partition/replica_manager.h"
 #include "broker/server/coordinator/coordinator_set.h"
 #include "broker/server/coordinator/inter_broker_client.h"
+#include "broker/server/transaction/peer_call_limiter.h"
 #include "broker/server/transaction/transaction_coordinator_driver.h"
 #include "common/base/random/random.h"
 #include "common/network/rpc/failover_caller.h"
@@ -81,6 +82,7 @@ class TransactionService {
   Random random_;
   ReplicaManager& replicas_;
   InterBrokerClient& peers_;
+  PeerCallLimiter marker_calls_;
   CoordinatorMemory& memory_;
   CoordinatorTopic offsets_topic_;
   transaction::TransactionCoordinator::Counters counters_;
