@@ -36,11 +36,12 @@ ErrorCode CommitErrorOf(v1::ErrorCode code, int16_t version) {
 
 std::vector<FetchedGroup> GroupsOf(const OffsetFetchRequest& request, int16_t version) {
   if (version < 8) return {{.group_id = request.group_id, .topics = request.topics}};
-  // A group is answered once, because each answer can be large.
+  // A group is answered once, because each answer can be large. Names with different invalid
+  // bytes can mean the same group.
   std::vector<FetchedGroup> groups;
   std::set<std::string> named;
   for (const FetchedGroup& group : request.groups) {
-    if (named.insert(group.group_id).second) groups.push_back(group);
+    if (named.insert(NativeString(group.group_id)).second) groups.push_back(group);
   }
   return groups;
 }

@@ -52,6 +52,12 @@ TEST(OffsetTranslation, TheErrorOfAFetchIsWhereTheVersionHasAPlaceForIt) {
   EXPECT_EQ(ToKafka(request, 8, failed).groups.at(0).error_code, ErrorCode::kNotCoordinator);
 }
 
+TEST(OffsetTranslation, NamesThatDifferOnlyInInvalidBytesFetchTheirGroupOnce) {
+  OffsetFetchRequest request;
+  request.groups = {{.group_id = "g\x80"}, {.group_id = "g\x81"}, {.group_id = "h"}};
+  EXPECT_EQ(ToNative(request, 8).size(), 2u);
+}
+
 TEST(OffsetTranslation, AnUnknownTopicHasNoOffsetAndNoError) {
   OffsetFetchRequest request;
   request.topics->push_back({.name = "t", .partition_indexes = {3}});

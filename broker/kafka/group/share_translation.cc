@@ -31,7 +31,7 @@ std::vector<const AskedShareGroup*> DistinctShareGroups(
   std::vector<const AskedShareGroup*> groups;
   std::set<std::string> named;
   for (const AskedShareGroup& group : request.groups) {
-    if (named.insert(group.group_id).second) groups.push_back(&group);
+    if (named.insert(NativeString(group.group_id)).second) groups.push_back(&group);
   }
   return groups;
 }

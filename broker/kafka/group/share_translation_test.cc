@@ -18,6 +18,12 @@ TEST(ShareTranslationTest, AHeartbeatGetsKafkasErrors) {
             ErrorCode::kUnsupportedVersion);
 }
 
+TEST(ShareTranslationTest, NamesThatDifferOnlyInInvalidBytesDescribeTheirGroupOnce) {
+  DescribeShareGroupOffsetsRequest request;
+  for (const char* name : {"g\x80", "g\x81", "h"}) request.groups.emplace_back().group_id = name;
+  EXPECT_EQ(ToNative(request, 1).size(), 2u);
+}
+
 TEST(ShareTranslationTest, OffsetsHaveALagOnlyIfTheLeaderHasAnswered) {
   v1::DescribeShareOffsetsResponse native;
   for (const v1::ErrorCode code :
