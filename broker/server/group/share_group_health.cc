@@ -1,6 +1,7 @@
 #include "broker/server/group/share_group_health.h"
 
 #include <cstddef>
+#include <set>
 
 #include "absl/strings/str_cat.h"
 #include "common/base/bytes/printable.h"
@@ -15,7 +16,13 @@ constexpr Duration kUnknownTime = Duration::Seconds(30);
 constexpr Duration kStuckTime = Duration::Seconds(120);
 constexpr Duration kStuckTimeWithLocks = Duration::Seconds(900);
 
-using FindingsByGroup = std::map<std::string, v1::HealthFinding>;
+constexpr size_t kMaxFurtherNames = 50;
+
+// The findings of one kind. Only the first groups get a finding of their own.
+struct FindingsByGroup {
+  std::map<std::string, v1::HealthFinding> detailed;
+  std::set<std::string> further_groups;
+};
 
 v1::HealthFinding DeadLettersFail(const ShareStatus& status) {
   v1::HealthFinding finding;
@@ -58,14 +65,39 @@ v1::HealthFinding RecordsDiscarded(const ShareStatus& status) {
 
 void AddToFinding(const ShareStatus& status, v1::HealthFinding (*create)(const ShareStatus&),
                   FindingsByGroup& findings) {
-  if (!findings.contains(status.group)) {
-    if (findings.size() == kMaxShareFindings) return;
-    findings[status.group] = create(status);
+  if (!findings.detailed.contains(status.group)) {
+    if (findings.detailed.size() == kMaxShareFindings) {
+      findings.further_groups.insert(status.group);
+      return;
+    }
+    findings.detailed[status.group] = create(status);
   }
-  auto& topics = *findings[status.group].mutable_partitions();
+  auto& topics = *findings.detailed[status.group].mutable_partitions();
   if (topics.empty() || topics.rbegin()->topic() != status.partition.topic())
     topics.Add()->set_topic(status.partition.topic());
   topics.rbegin()->add_partitions(status.partition.partition());
+}
+
+// Returns one finding for all `groups` that have the same kind of problem as `example`.
+v1::HealthFinding FurtherGroups(const std::set<std::string>& groups,
+                                const v1::HealthFinding& example) {
+  v1::HealthFinding finding;
+  finding.set_problem(example.problem());
+  finding.set_is_warning(example.is_warning());
+  finding.set_what(absl::StrCat(
+      groups.size(), groups.size() == 1 ? " more share group has" : " more share groups have",
+      " a problem like this one: ", example.what()));
+  std::string names;
+  for (size_t count = 0; const std::string& group : groups) {
+    if (count == kMaxFurtherNames) {
+      absl::StrAppend(&names, ", and ", groups.size() - count, " more");
+      break;
+    }
+    absl::StrAppend(&names, count++ == 0 ? "" : ", ", Printable(group));
+  }
+  finding.set_cause("health shows the details of only a few groups. It leaves out " + names);
+  finding.set_next_step("Run 'conclave group describe' for these groups");
+  return finding;
 }
 
 v1::HealthFinding GroupIsStuck(const ShareStatus& status) {
@@ -157,7 +189,9 @@ void ShareGroupHealth::Update(const std::vector<ShareStatus>& statuses, Monotoni
   }
   findings_.clear();
   for (FindingsByGroup* findings : {&failing, &losing, &discarding, &stuck, &unknown}) {
-    for (auto& [name, finding] : *findings) findings_.push_back(std::move(finding));
+    for (auto& [name, finding] : findings->detailed) findings_.push_back(std::move(finding));
+    if (!findings->further_groups.empty())
+      findings_.push_back(FurtherGroups(findings->further_groups, findings_.back()));
   }
 }
 

@@ -4,6 +4,8 @@
 
 #include <cstddef>
 
+#include "common/base/bytes/printable.h"
+
 namespace conclave::broker {
 namespace {
 
@@ -69,7 +71,10 @@ TEST(ShareGroupHealthTest, ReportsFailingDeadLettersOfAFewGroups) {
   }
   ShareGroupHealth health;
   health.Update(statuses, MonotonicTime());
-  ASSERT_EQ(health.findings().size(), 5u);
+  ASSERT_EQ(health.findings().size(), 6u);
+  EXPECT_TRUE(health.findings()[5].what().starts_with("5 more share groups"));
+  EXPECT_TRUE(health.findings()[5].cause().ends_with(Printable("9")));
+  EXPECT_FALSE(health.findings()[5].is_warning());
   EXPECT_EQ(health.findings()[0].problem(), v1::HEALTH_PROBLEM_DEAD_LETTERS_FAIL);
   EXPECT_EQ(health.findings()[0].cause(), "no topic");
   EXPECT_EQ(health.findings()[0].partitions(0).partitions_size(), 2);
