@@ -78,7 +78,8 @@ v1::HealthFinding OmittedGroupsFinding(const v1::CutReport& cut) {
                    " large groups. After a restore, they would start at their first records."),
       "The offsets of all groups together are too large for a consistent cut.",
       "Find unused groups with 'conclave group list', and remove them with 'conclave group "
-      "delete'.");
+      "delete'. To find the user whose groups need the most room, search the logs of the brokers "
+      "for 'the backup has no room'.");
   finding.set_is_warning(true);
   return finding;
 }

@@ -1,5 +1,7 @@
 #include "broker/server/bucket/cut_reader.h"
 
+#include <glog/logging.h>
+
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
@@ -11,6 +13,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "common/base/bytes/printable.h"
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/executor/future.h"
@@ -40,6 +43,13 @@ absl::Status CheckAllGroupsAreListed(const MetadataImage& image,
   return absl::OkStatus();
 }
 
+// Returns the user who owns the group; empty if that is unknown.
+std::string OwnerOfGroup(const v1::ListGroupPositionsResponse& positions,
+                         const std::string& group) {
+  const auto owner = positions.owners().find(group);
+  return owner == positions.owners().end() ? "" : owner->second;
+}
+
 // Returns the groups in the order in which they get room in the cut. Users take turns by bytes, and
 // each begins with its smallest groups. One user's groups thus cannot displace those of the others.
 std::vector<std::string> InOrderOfAdmission(const std::map<std::string, size_t>& sizes,
@@ -48,11 +58,8 @@ std::vector<std::string> InOrderOfAdmission(const std::map<std::string, size_t>&
   for (const auto& [name, size] : sizes) by_size.emplace(size, name);
   std::map<std::string, size_t> bytes_of_user;
   std::set<std::pair<size_t, std::string>> by_turn;
-  for (const auto& [size, name] : by_size) {
-    const auto owner = positions.owners().find(name);
-    by_turn.emplace(bytes_of_user[owner == positions.owners().end() ? "" : owner->second] += size,
-                    name);
-  }
+  for (const auto& [size, name] : by_size)
+    by_turn.emplace(bytes_of_user[OwnerOfGroup(positions, name)] += size, name);
   std::vector<std::string> names;
   for (const auto& [turn, name] : by_turn) names.push_back(name);
   return names;
@@ -70,6 +77,14 @@ void LimitGroups(const v1::ListGroupPositionsResponse& positions, v1::BackupCut&
     if (bytes += sizes.at(name); bytes > kMaxBytes) sizes.erase(name);
   }
   cut.set_omitted_groups(static_cast<int32_t>(sorted.size() - sizes.size()));
+  if (cut.omitted_groups() > 0) {
+    // The last group belongs to the user with the most bytes.
+    const std::string owner = OwnerOfGroup(positions, sorted.back());
+    LOG_EVERY_T(WARNING, 60) << "the backup has no room for the offsets of " << cut.omitted_groups()
+                             << " groups. The groups of "
+                             << (owner.empty() ? "an unknown user" : Printable(owner))
+                             << " need the most room, for example " << Printable(sorted.back());
+  }
   for (auto& topic : *cut.mutable_topics()) {
     for (auto& group : std::exchange(*topic.mutable_groups(), {})) {
       if (sizes.contains(group.group())) *topic.add_groups() = std::move(group);
