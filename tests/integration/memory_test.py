@@ -457,6 +457,16 @@ class HostileUserTest(AttackedCluster):
             for name in names:
                 self.new_producer(name)
 
+    def test_the_produce_quota_limits_empty_transactions(self):
+        def is_refused():
+            add = self.transaction_call("AddToTransaction")
+            error = add.future(self.new_producer(next(self.names)) + partitions, timeout=30).exception()
+            return error is not None and "produce quota" in error.details()
+
+        partitions = b"".join(delimited(4, delimited(1, NAME) + b"\x18" + varint(i)) for i in range(20))
+        self.cluster.json("quota", "set", "--user", "app", "--produce", "1KiB")
+        wait_until(is_refused, "the markers exceed the quota")
+
     def test_one_user_cannot_take_all_memory_for_members(self):
         def join(user, source, size):
             with self.kafka(user, source) as connection:

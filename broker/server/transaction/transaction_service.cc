@@ -3,6 +3,7 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 #include <variant>
 
@@ -200,7 +201,18 @@ absl::StatusOr<v1::FindCoordinatorResponse> TransactionService::Find(
   return coordinators_.topic().Find(request.transactional_id(), caller.listener);
 }
 
-void TransactionService::Add(const v1::AddToTransactionRequest& request,
+absl::Status TransactionService::ChargeForMarkers(Gate& gate, const RequestContext& caller,
+                                                  int partitions) {
+  static const auto* const kProduce =
+      new MethodRule(MethodRule::AnyUser("AddToTransaction", v1::QUOTA_KIND_PRODUCE));
+  if (partitions == 0) return absl::OkStatus();
+  const std::optional<int64_t> quota = gate.GuardOf(*kProduce, caller)->Quota();
+  if (!quota) return absl::OkStatus();
+  return marker_quota_.Admit(OwnerNameOf(caller), *quota, partitions,
+                             peers_.executor().clock().Now());
+}
+
+void TransactionService::Add(Gate& gate, const v1::AddToTransactionRequest& request,
                              const RequestContext& caller,
                              Responder<v1::AddToTransactionResponse> respond) {
   const auto driver = DriverOf(request.transactional_id());
@@ -212,6 +224,8 @@ void TransactionService::Add(const v1::AddToTransactionRequest& request,
   // The marker for a group needs its coordinator, even if the producer never sends offsets.
   if (!request.groups().empty() && offsets_topic_.partitions() == 0)
     return respond(offsets_topic_.Find(request.groups(0)).status());
+  if (absl::Status within = ChargeForMarkers(gate, caller, request.partitions_size()); !within.ok())
+    return respond(within);
   Call<v1::VerifyTransactionResponse>(driver, *verify, [respond](const auto& result) mutable {
     if (!result.ok()) return respond(result.status());
     respond(v1::AddToTransactionResponse());
@@ -295,7 +309,7 @@ void TransactionService::AddMethods(MethodTable& table) {
                 respond(Find(request, caller));
               });
   table.Unary(methods::kAddToTransaction, executor,
-              std::bind_front(&TransactionService::Add, this));
+              std::bind_front(&TransactionService::Add, this, std::ref(table.gate())));
   table.Unary(methods::kAbortProducerTransaction, executor,
               std::bind_front(&TransactionService::AbortProducer, this));
   table.Unary(methods::kDescribeTransaction, executor,

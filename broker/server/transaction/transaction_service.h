@@ -12,10 +12,12 @@
 #include "broker/partition/replica_manager.h"
 #include "broker/server/coordinator/coordinator_set.h"
 #include "broker/server/coordinator/inter_broker_client.h"
+#include "broker/server/transaction/marker_quota.h"
 #include "broker/server/transaction/peer_call_limiter.h"
 #include "broker/server/transaction/transaction_coordinator_driver.h"
 #include "common/base/random/random.h"
 #include "common/network/rpc/failover_caller.h"
+#include "common/network/rpc/gate.h"
 #include "common/network/rpc/server.h"
 #include "conclave/v1/health.pb.h"
 #include "conclave/v1/transaction.pb.h"
@@ -67,7 +69,8 @@ class TransactionService {
 
   absl::StatusOr<v1::FindCoordinatorResponse> Find(
       const v1::FindTransactionCoordinatorRequest& request, const RequestContext& caller);
-  void Add(const v1::AddToTransactionRequest& request, const RequestContext& caller,
+  absl::Status ChargeForMarkers(Gate& gate, const RequestContext& caller, int partitions);
+  void Add(Gate& gate, const v1::AddToTransactionRequest& request, const RequestContext& caller,
            Responder<v1::AddToTransactionResponse> respond);
   void End(const v1::EndTransactionRequest& request, const RequestContext& caller,
            Responder<v1::TransactionalProducer> respond);
@@ -83,6 +86,7 @@ class TransactionService {
   ReplicaManager& replicas_;
   InterBrokerClient& peers_;
   PeerCallLimiter marker_calls_;
+  MarkerQuota marker_quota_;
   CoordinatorMemory& memory_;
   CoordinatorTopic offsets_topic_;
   transaction::TransactionCoordinator::Counters counters_;

@@ -315,11 +315,12 @@ class HealthAssessment {
   void AddTooManyProducers(const Broker& broker, const std::string& partition) {
     if (partition.empty()) return;
     Add(broker, v1::HEALTH_PROBLEM_TOO_MANY_PRODUCERS,
-        "forgets idempotent producers before they expire, so a late retry may be stored twice",
-        "it has reached producer.id.max.entries in the last hour. Many producers write to " +
+        "has too many producers. If it forgets one early, a late retry may be stored twice",
+        "it has reached producer.id.max.entries in the last hour. Transactional producers stay for "
+        "five minutes even above this limit. Many producers write to " +
             partition,
-        "Look for an application that creates a new producer for each record, or raise the "
-        "setting");
+        "Look for an application that creates a new producer or transactional id for each record, "
+        "or raise the setting");
     response_.mutable_findings()->rbegin()->set_is_warning(true);
   }
 
