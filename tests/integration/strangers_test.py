@@ -3,6 +3,7 @@ to its memory, and other clients must still be served."""
 
 import contextlib
 import itertools
+import os
 import re
 import resource
 import select
@@ -23,7 +24,7 @@ LIMIT_MIB = 100
 HEALTH = "/grpc.health.v1.Health/Check"
 PRODUCE = "/conclave.v1.ProduceService/Produce"
 # The types and flags of HTTP/2 frames (RFC 9113).
-DATA, HEADERS, RST_STREAM, SETTINGS, CONTINUATION = 0, 1, 3, 4, 9
+DATA, HEADERS, RST_STREAM, SETTINGS, PING, CONTINUATION = 0, 1, 3, 4, 6, 9
 ACK, END_HEADERS = 1, 4
 API_VERSIONS_REQUEST = struct.pack(">ihhih", 10, 18, 0, 7, 0)
 
@@ -176,6 +177,21 @@ class StrangersTest(unittest.TestCase):
             with self.attack(name):
                 for _ in range(5):
                     self.assert_is_cut_off(self.http2(acknowledges), b"", streams(headers, resets))
+
+    def cpu_seconds(self):
+        with open(f"/proc/{self.broker.process.pid}/stat", encoding="utf-8") as stat:
+            return sum(map(int, stat.read().rpartition(")")[2].split()[11:13])) / os.sysconf("SC_CLK_TCK")
+
+    def test_floods_of_small_frames_cost_little_time(self):
+        # HTTP/2 requires a server to ignore frames of an unknown type, such as 99.
+        for name, piece in (("pings", frame(PING, 0, 0, bytes(8))), ("settings", frame(SETTINGS, 0, 0)),
+                            ("unknown frames", frame(99, 0, 0))):
+            with self.attack(f"a flood of {name}"):
+                before = self.cpu_seconds()
+                for _ in range(50):
+                    with self.http2() as connection:
+                        self.assert_is_cut_off(connection, b"", repeated(piece * 100_000, 30 << 20))
+                self.assertLess(self.cpu_seconds() - before, 5, name)
 
     def test_a_grpc_message_of_4_gib(self):
         for path in (PRODUCE, HEALTH, "/grpc.health.v1.Health/Watch",

@@ -1,6 +1,8 @@
 // Replaces functions of the gRPC library, like grpc_input_limits.cc, to apply GrpcLimits
 // (docs/decisions/0061). gRPC collects a message of up to 4 GiB before it checks the size, for any
 // number of streams. Its interface shows neither these bytes nor the connections.
+//
+// It also limits the work that frames cause on the network threads (docs/decisions/0051).
 #include "common/network/grpc/grpc_connection_limits.h"
 
 #include <dlfcn.h>
@@ -9,11 +11,14 @@
 #include <grpcpp/version_info.h>
 
 #include <algorithm>
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <unordered_map>
+#include <utility>
 
 #include "absl/base/thread_annotations.h"
 #include "absl/status/status.h"
@@ -23,8 +28,11 @@
 #include "common/base/executor/mutex.h"
 #include "common/data/config/ip_address.h"
 #include "common/network/grpc/grpc_options.h"
+#include "common/network/grpc/limits/frame_meter.h"
 #include "common/network/grpc/limits/limited_connection.h"
+#include "common/network/sockets/connection_counters.h"
 #include "common/network/sockets/socket_reference.h"
+#include "common/network/sockets/work_allowance.h"
 
 #if GRPC_CPP_VERSION_MAJOR == 1 && GRPC_CPP_VERSION_MINOR == 51
 
@@ -62,6 +70,12 @@ constexpr char kParseData[] =
 constexpr char kTakeMessage[] =
     "_Z40grpc_deframe_unprocessed_incoming_framesP18grpc_chttp2_streamPlPN9grpc_"
     "core11SliceBufferEPj";
+constexpr char kParseFrames[] =
+    "_Z24grpc_chttp2_perform_readP21grpc_chttp2_transportRK10grpc_slice";
+constexpr char kParsePing[] =
+    "_Z29grpc_chttp2_ping_parser_parsePvP21grpc_chttp2_transportP18grpc_chttp2_streamRK10grpc_"
+    "slicei";
+constexpr char kSendGoaway[] = "_Z25grpc_chttp2_goaway_appendjjRK10grpc_sliceP17grpc_slice_buffer";
 
 constexpr size_t kMessagePrefixBytes = 5;
 constexpr size_t kPieceOverheadBytes = 128;
@@ -144,10 +158,74 @@ class AcceptedConnections {
   std::unordered_map<const grpc_chttp2_stream*, Unread> streams_ ABSL_GUARDED_BY(mutex_);
 };
 
+// Counts the frames of the accepted connections that have not logged in. Thread-safe.
+class StrangerFrames {
+ public:
+  static StrangerFrames& Get() {
+    static auto* const frames = new StrangerFrames;
+    return *frames;
+  }
+
+  void Add(const grpc_chttp2_transport* connection, std::string peer, int socket) {
+    std::shared_ptr<WorkAllowance> allowance = WorkAllowance::Of(socket);
+    if (allowance == nullptr) return;
+    const MutexLock lock(mutex_);
+    strangers_[connection] = {std::move(peer), std::move(allowance), FrameMeter()};
+    count_ = strangers_.size();
+  }
+
+  void Remove(const grpc_chttp2_transport* connection) {
+    const MutexLock lock(mutex_);
+    strangers_.erase(connection);
+    count_ = strangers_.size();
+  }
+
+  // Returns false if the connection must be closed, and `bytes` must not be parsed.
+  bool Admit(const grpc_chttp2_transport* connection, std::string_view bytes) {
+    Stranger* const stranger = Find(connection);
+    if (stranger == nullptr) return true;
+    if (stranger->allowance->is_lifted()) {
+      Remove(connection);
+      return true;
+    }
+    if (stranger->allowance->Spend(stranger->meter.Add(bytes))) return true;
+    ++ProcessConnectionCounters().evicted;
+    LOG_EVERY_T(WARNING, 5) << "closed a connection of the gRPC client at "
+                            << HostOfPeer(stranger->peer)
+                            << ", because its address has sent too many HTTP/2 frames without a "
+                               "login. If many clients share that address, raise "
+                               "security.connections.per.second";
+    return false;
+  }
+
+ private:
+  struct Stranger {
+    std::string peer;
+    std::shared_ptr<WorkAllowance> allowance;
+    FrameMeter meter;
+  };
+
+  // The result needs no lock, because gRPC uses a connection on only one thread at a time.
+  Stranger* Find(const grpc_chttp2_transport* connection) {
+    if (count_ == 0) return nullptr;
+    const MutexLock lock(mutex_);
+    const auto found = strangers_.find(connection);
+    return found == strangers_.end() ? nullptr : &found->second;
+  }
+
+  Mutex mutex_;
+  std::unordered_map<const grpc_chttp2_transport*, Stranger> strangers_ ABSL_GUARDED_BY(mutex_);
+  std::atomic<size_t> count_ = 0;
+};
+
+// Becomes true when gRPC queues a GOAWAY frame on this thread.
+thread_local bool has_queued_goaway = false;
+
 }  // namespace
 
 bool AreGrpcConnectionsLimited() {
-  for (const char* name : {kNewConnection, kEndConnection, kEndStream, kParseData, kTakeMessage}) {
+  for (const char* name : {kNewConnection, kEndConnection, kEndStream, kParseData, kTakeMessage,
+                           kParseFrames, kParsePing, kSendGoaway}) {
     const void* const original = dlsym(RTLD_NEXT, name);
     if (original == nullptr || original == dlsym(RTLD_DEFAULT, name)) return false;
   }
@@ -162,8 +240,10 @@ grpc_chttp2_transport::grpc_chttp2_transport(const grpc_core::ChannelArgs& argum
   static auto* const original =
       Original<void(void*, const grpc_core::ChannelArgs&, grpc_endpoint*, bool)>(kNewConnection);
   if (!is_client) {
-    AcceptedConnections::Get().Add(this, std::string(grpc_endpoint_get_peer(endpoint)),
-                                   SocketReference(grpc_endpoint_get_fd(endpoint)));
+    const std::string peer(grpc_endpoint_get_peer(endpoint));
+    const int socket = grpc_endpoint_get_fd(endpoint);
+    AcceptedConnections::Get().Add(this, peer, SocketReference(socket));
+    StrangerFrames::Get().Add(this, peer, socket);
   }
   original(this, arguments, endpoint, is_client);
 }
@@ -171,6 +251,7 @@ grpc_chttp2_transport::grpc_chttp2_transport(const grpc_core::ChannelArgs& argum
 grpc_chttp2_transport::~grpc_chttp2_transport() {
   static auto* const original = conclave::Original<void(void*)>(conclave::kEndConnection);
   conclave::AcceptedConnections::Get().Remove(this);
+  conclave::StrangerFrames::Get().Remove(this);
   original(this);
 }
 
@@ -178,6 +259,40 @@ grpc_chttp2_stream::~grpc_chttp2_stream() {
   static auto* const original = conclave::Original<void(void*)>(conclave::kEndStream);
   conclave::AcceptedConnections::Get().RemoveStream(this);
   original(this);
+}
+
+// Parses the next bytes of a connection. An error ends the connection.
+absl::Status grpc_chttp2_perform_read(grpc_chttp2_transport* connection, const grpc_slice& slice) {
+  using namespace conclave;
+  static auto* const original = Original<decltype(grpc_chttp2_perform_read)>(kParseFrames);
+  const std::string_view bytes(reinterpret_cast<const char*>(GRPC_SLICE_START_PTR(slice)),
+                               GRPC_SLICE_LENGTH(slice));
+  if (!StrangerFrames::Get().Admit(connection, bytes))
+    return absl::ResourceExhaustedError("too many frames before the login");
+  return original(connection, slice);
+}
+
+void grpc_chttp2_goaway_append(uint32_t last_stream_id, uint32_t error_code, const grpc_slice& text,
+                               grpc_slice_buffer* output) {
+  using namespace conclave;
+  static auto* const original = Original<decltype(grpc_chttp2_goaway_append)>(kSendGoaway);
+  has_queued_goaway = true;
+  original(last_stream_id, error_code, text, output);
+}
+
+// gRPC answers too many pings with GOAWAY, but keeps parsing until it has sent that frame. Each
+// further ping then costs more time than the previous one (CVE-2019-9512). The error stops the
+// parser at once. So gRPC alone decides which pings are allowed.
+absl::Status grpc_chttp2_ping_parser_parse(void* parser, grpc_chttp2_transport* connection,
+                                           grpc_chttp2_stream* stream, const grpc_slice& slice,
+                                           int is_last) {
+  using namespace conclave;
+  static auto* const original = Original<decltype(grpc_chttp2_ping_parser_parse)>(kParsePing);
+  has_queued_goaway = false;
+  absl::Status result = original(parser, connection, stream, slice, is_last);
+  if (!has_queued_goaway) return result;
+  LOG_EVERY_T(WARNING, 5) << "closed a gRPC connection, because its peer sends too many pings";
+  return absl::ResourceExhaustedError("too many pings");
 }
 
 // An error ends the connection.

@@ -13,7 +13,7 @@ struct ConnectionCounters {
   std::atomic<uint64_t> too_frequent = 0;
   // The client did not log in in time.
   std::atomic<uint64_t> timed_out = 0;
-  // The connection had to make room for others, or had sent too many bytes.
+  // The connection had to make room for others, or had sent too many bytes or frames.
   std::atomic<uint64_t> evicted = 0;
   // The client did not use TLS on a listener that needs it.
   std::atomic<uint64_t> plain_text = 0;

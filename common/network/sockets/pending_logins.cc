@@ -10,11 +10,15 @@
 
 #include "common/network/sockets/connection_counters.h"
 #include "common/network/sockets/listening_sockets.h"
+#include "common/network/sockets/work_allowance.h"
 
 namespace conclave {
 namespace {
 
 constexpr std::chrono::milliseconds kCheckInterval{100};
+// The pool of an address has this many units for each connection that it may open in a second. By
+// default, that is enough for 3,000 calls that wait for the logins of their connections.
+constexpr int64_t kPoolUnitsPerConnection = 50;
 
 // Removes the zone of a link-local IPv6 address, because libraries write it in different ways.
 std::string WithoutZone(std::string peer) {
@@ -59,7 +63,8 @@ bool PendingLogins::Admit(int socket) {
   const std::string source = SourceOf(peer);
   const SteadyTime now = std::chrono::steady_clock::now();
   const MutexLock lock(mutex_);
-  if (!IsWithinRate(source, now)) {
+  Recent& recent = RecentOf(source, now);
+  if (++recent.connections > limits_.connections_per_second) {
     ++ProcessConnectionCounters().too_frequent;
     LOG_EVERY_T(WARNING, 5) << "closed a new connection of " << peer
                             << ", because its address has opened more than "
@@ -73,18 +78,24 @@ bool PendingLogins::Admit(int socket) {
   }
   if (connections_.size() >= limits_.connections) MakeRoom();
   if (connections_.empty()) wake_.NotifyAll();
-  connections_.emplace(peer, Connection{SocketReference(socket), source, now});
+  connections_.emplace(peer, Connection{SocketReference(socket), source, now,
+                                        WorkAllowance::Create(socket, recent.work)});
   ++pending_by_source_[source];
   size_ = connections_.size();
   return true;
 }
 
-bool PendingLogins::IsWithinRate(const std::string& source, SteadyTime now) {
+PendingLogins::Recent& PendingLogins::RecentOf(const std::string& source, SteadyTime now) {
   if (now - second_began_ >= std::chrono::seconds(1)) {
     second_began_ = now;
     recent_by_source_.clear();
   }
-  return ++recent_by_source_[source] <= limits_.connections_per_second;
+  Recent& recent = recent_by_source_[source];
+  if (recent.work == nullptr) {
+    recent.work = std::make_shared<std::atomic<int64_t>>(kPoolUnitsPerConnection *
+                                                         limits_.connections_per_second);
+  }
+  return recent;
 }
 
 void PendingLogins::MakeRoom() {
@@ -121,7 +132,9 @@ void PendingLogins::MarkLoggedIn(const std::string& peer) {
   if (empty()) return;
   const MutexLock lock(mutex_);
   const auto found = connections_.find(WithoutZone(peer));
-  if (found != connections_.end()) Remove(found);
+  if (found == connections_.end()) return;
+  found->second.work->Lift();
+  Remove(found);
 }
 
 void PendingLogins::CountRefusedCall(const std::string& peer) {

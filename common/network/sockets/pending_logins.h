@@ -18,9 +18,12 @@
 
 namespace conclave {
 
+class WorkAllowance;
+
 // The connections of one listener that have not logged in yet. It limits their rate, their number,
-// their time and their bytes, for every protocol. It ends a connection with shutdown(2), so the
-// owner of the socket needs to do nothing special. Connections are named as by PeerOf().
+// their time and their bytes, for every protocol, and gives each a WorkAllowance. It ends a
+// connection with shutdown(2), so the owner of the socket needs to do nothing special. Connections
+// are named as by PeerOf().
 //
 // Its thread sleeps while there are no such connections. Thread-safe.
 class PendingLogins {
@@ -63,12 +66,18 @@ class PendingLogins {
     SocketReference socket;
     std::string source;
     SteadyTime accepted_at;
+    std::shared_ptr<WorkAllowance> work;
     int refused_calls = 0;
+  };
+  // The connections that one address has opened in the current second.
+  struct Recent {
+    int connections = 0;
+    // They share this WorkAllowance::Pool, so a new connection brings an attacker little.
+    std::shared_ptr<std::atomic<int64_t>> work;
   };
   using Connections = std::map<std::string, Connection>;
 
-  bool IsWithinRate(const std::string& source, SteadyTime now)
-      ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
+  Recent& RecentOf(const std::string& source, SteadyTime now) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void MakeRoom() ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
   void Evict(Connections::iterator connection, const char* reason)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(mutex_);
@@ -82,8 +91,7 @@ class PendingLogins {
   CondVar wake_;
   Connections connections_ ABSL_GUARDED_BY(mutex_);
   std::map<std::string, int> pending_by_source_ ABSL_GUARDED_BY(mutex_);
-  // The number of new connections from each address in the current second.
-  std::map<std::string, int> recent_by_source_ ABSL_GUARDED_BY(mutex_);
+  std::map<std::string, Recent> recent_by_source_ ABSL_GUARDED_BY(mutex_);
   SteadyTime second_began_ ABSL_GUARDED_BY(mutex_);
   bool is_stopping_ ABSL_GUARDED_BY(mutex_) = false;
   std::atomic<size_t> size_ = 0;

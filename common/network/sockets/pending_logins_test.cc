@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "common/network/sockets/listening_sockets.h"
+#include "common/network/sockets/work_allowance.h"
 #include "common/network/tls/testing/tls_test_client.h"
 
 namespace conclave {
@@ -77,6 +78,22 @@ TEST_F(PendingLoginsTest, LimitsBytesAndCalls) {
   EXPECT_TRUE(quiet.IsOpen());
   pending.CountRefusedCall(PeerOf(quiet.server.get()));
   EXPECT_TRUE(quiet.Ends());
+}
+
+TEST_F(PendingLoginsTest, EachAddressHasAPoolOfWorkThatLimitsOnlyStrangers) {
+  PendingLogins pending({.time = kNoTimeLimit});
+  const Pair stranger = Connect(pending);
+  const Pair user = Connect(pending, "127.0.0.2");
+  const auto spend = [](const Pair& pair, int64_t units) {
+    return WorkAllowance::Of(pair.server.get())->Spend(units);
+  };
+  EXPECT_TRUE(spend(stranger, 10'000));
+  EXPECT_FALSE(spend(stranger, 100));
+  EXPECT_TRUE(spend(user, 10'000));
+  pending.MarkLoggedIn(PeerOf(user.server.get()));
+  EXPECT_TRUE(spend(user, 1'000'000));
+  ASSERT_GE(dup2(user.client.get(), stranger.server.get()), 0);
+  EXPECT_EQ(WorkAllowance::Of(stranger.server.get()), nullptr);
 }
 
 TEST_F(PendingLoginsTest, AReferenceLeavesAReusedDescriptorAlone) {
