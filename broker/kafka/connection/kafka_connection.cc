@@ -297,7 +297,10 @@ void KafkaConnection::StartRequest(Arrived request) {
     return stream_->Send(AnswerApiVersions(shared_.apis, state_, request.header, *request.reader));
   }
   RequestContext context = state_.access.client();
-  context.memory_share = shared_.memory.Share(request.bytes + kRequestOverheadBytes);
+  // A full limiter stops all connections, so it must not count a request that can wait because of
+  // its user. The user's own budget counts everything except records (ApiTable::Run()).
+  if (static_cast<ApiKey>(request.header.api_key) == ApiKey::kProduce)
+    context.memory_share = shared_.memory.Share(request.bytes + kRequestOverheadBytes);
   Running& running = running_.emplace_back(state_, std::move(context), request, Now());
   running_bytes_ += request.bytes;
   if (request.api->order == ApiTable::Order::kAlone) running.exchange.RunAlone();

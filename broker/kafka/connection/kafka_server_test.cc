@@ -9,9 +9,12 @@
 #include "broker/kafka/testing/kafka_testing.h"
 #include "common/base/error/error.h"
 #include "common/data/kafka/messages/api_versions.h"
+#include "common/data/kafka/messages/delete_topics.h"
 #include "common/data/kafka/messages/init_producer_id.h"
 #include "common/data/kafka/messages/produce.h"
+#include "common/network/rpc/admin_methods.h"
 #include "common/network/rpc/produce_payloads.h"
+#include "common/network/rpc/request_queue.h"
 
 namespace conclave::kafka {
 namespace {
@@ -144,6 +147,27 @@ TEST_F(KafkaServerTest, ReadsNothingWhileTooManyBytesWaitForTheirOperations) {
   contexts_.clear();
   Settle();
   EXPECT_TRUE(producer.is_reading && other.is_reading);
+}
+
+TEST_F(KafkaServerTest, RequestsThatWaitBehindSlowCallsOfTheirUserStopNoOtherConnection) {
+  std::vector<Responder<v1::DeleteTopicsResponse>> slow;
+  methods_.Unary(admin_methods::kDeleteTopics, executor_,
+                 [&](auto, RequestContext, Responder<v1::DeleteTopicsResponse> respond) {
+                   slow.push_back(std::move(respond));
+                 });
+  const TestConnection& other = Connect();
+  DeleteTopicsRequest request;
+  request.topic_names = {std::string(30'000, 't')};
+  // Together, these requests are larger than kafka.buffer.bytes.
+  for (int i = 0; i < 40; ++i) {
+    TestConnection& client = Connect();
+    Send(client, 4, request);
+    client.handler->OnClosed(absl::CancelledError(""));
+  }
+  EXPECT_EQ(std::ssize(slow), RequestQueue::kMaxRunning);
+  EXPECT_TRUE(other.is_reading);
+  // The waiting requests time out, so none starts after the end of the test.
+  scheduler_.RunFor(RequestQueue::kLongestWait);
 }
 
 TEST_F(KafkaServerTest, ClosesTheConnectionThatKeepsTheMostMemoryBehindAnUnreadResponse) {

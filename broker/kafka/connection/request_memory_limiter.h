@@ -10,8 +10,8 @@
 
 namespace conclave::kafka {
 
-// Counts the bytes of the requests that have arrived, but whose operations have not started. They
-// pile up if a shard is slower than the network.
+// Counts the bytes of the produce requests that have arrived, but whose operations have not
+// started. They pile up if a shard is slower than the network.
 //
 // Use it on `executor`, and destroy it after the executor has stopped. The results of Share() may
 // be destroyed on any thread, and may outlive the limiter.

@@ -47,11 +47,9 @@ ErrorCode FetchSessionManager::BeginRequest(int32_t session_id, int32_t epoch,
 Future<FetchSessionManager::Result> FetchSessionManager::Fetch(v1::FetchSessionRequest request,
                                                                const RequestContext& caller) {
   if (!stream_) {
-    RequestContext lasting = caller;
-    lasting.memory_share = nullptr;
     MessageHandler<fetch_methods::FetchResponse>& handler = *this;
-    stream_.emplace(environment_.methods, fetch_methods::kFetchSessionWithPayloads,
-                    std::move(lasting), environment_.executor, handler);
+    stream_.emplace(environment_.methods, fetch_methods::kFetchSessionWithPayloads, caller,
+                    environment_.executor, handler);
     ++environment_.fetching_connections;
   }
   // The other half of the memory is for single batches that exceed a share, and for other APIs.

@@ -21,7 +21,9 @@ absl::Status ConnectionState::CountMemory() {
 void KafkaExchange::CallAny(const char* method, AnyMessage request, Duration timeout,
                             AnyResponder::Done done) {
   Executor& executor = environment().executor;
-  RequestContext context = TakeContext();
+  RequestContext context = context_;
+  // The first operation takes over the request's memory reservation.
+  context_.memory_share = nullptr;
   context.deadline = executor.clock().Now() + timeout;
   AnyResponder respond([&executor, done = std::move(done),
                         memory = memory_](absl::StatusOr<AnyMessage> response) mutable {

@@ -100,13 +100,6 @@ class KafkaExchange {
             });
     return promise.future();
   }
-  // Returns the context for an operation. The first call also hands over the request's memory
-  // reservation.
-  RequestContext TakeContext() {
-    RequestContext context = context_;
-    context_.memory_share = nullptr;
-    return context;
-  }
 
   // Returns the value for `throttle_time_ms` in the response to a produce or a fetch.
   int32_t ThrottleMilliseconds(ApiKey key);

@@ -128,7 +128,7 @@ Future<FetchResponse> HandleFetch(FetchRequest request, KafkaExchange& exchange)
       request.session_id, request.session_epoch, version >= kFirstFetchWithTopicIds));
   if (response.error_code != ErrorCode::kNone) co_return response;
 
-  auto fetching = fetches.Fetch(ToNativeFetch(request, version), exchange.TakeContext());
+  auto fetching = fetches.Fetch(ToNativeFetch(request, version), exchange.context());
   // A long poll must not keep the memory of its request.
   request.topics = std::vector<FetchRequest::Topic>();
   request.forgotten_topics_data = std::vector<FetchRequest::ForgottenTopic>();

@@ -51,7 +51,6 @@ void ConnectionShareSession::Open(const std::string& group, const std::string& m
   options_.set_member_id(member_id);
   options_.set_kafka_rules(true);
   login_ = caller.login;
-  caller.memory_share = nullptr;
   // The connection checks the present token before each request. The locks must outlast the first
   // one.
   caller.login.token_expiry = WallTime::FromUnixMillis(INT64_MAX);

@@ -229,7 +229,7 @@ ErrorCode BeginShareRequest(const Request& request, KafkaExchange& exchange,
   if (session == nullptr)
     session = std::make_shared<ConnectionShareSession>(exchange.environment());
   const ErrorCode result =
-      session->BeginRequest(group, member_id, request.share_session_epoch, exchange.TakeContext());
+      session->BeginRequest(group, member_id, request.share_session_epoch, exchange.context());
   if constexpr (requires { request.max_records; }) {
     if (result == ErrorCode::kNone && !AddPoll(request, session->partitions(), native)) {
       session->Close();
