@@ -28,15 +28,18 @@ std::span<const Buffer> PayloadsOf(const WithPayloads<Message>& carrying) {
   return carrying.payloads;
 }
 
+// Returns the size of a message with its record batches.
+template <class Message>
+size_t QuotaBytesOf(const Message& message) {
+  size_t bytes = ProtoOf(message).ByteSizeLong();
+  for (const Buffer& payload : PayloadsOf(message)) bytes += payload.size();
+  return bytes;
+}
+
 // Counts a message against the client's quota, if there is one.
 template <class Message>
 void ChargeFor(const Message& message, CallGuard& guard) {
-  if (!guard.Quota()) return;
-  size_t bytes = ProtoOf(message).ByteSizeLong();
-  if constexpr (requires { message.payloads; }) {
-    for (const Buffer& payload : message.payloads) bytes += payload.size();
-  }
-  guard.Charge(bytes);
+  if (guard.Quota()) guard.Charge(QuotaBytesOf(message));
 }
 
 // Lowers the size that a fetch asks for, so that one response does not use up the quota of many

@@ -9,10 +9,12 @@
 #include <utility>
 
 #include "absl/status/status.h"
+#include "common/base/budget/fair_budget.h"
 #include "common/base/executor/executor.h"
 #include "common/network/rpc/call_guard.h"
 #include "common/network/rpc/client.h"
 #include "common/network/rpc/guarded_message.h"
+#include "common/network/rpc/quota_backlog.h"
 #include "common/network/rpc/request_context.h"
 #include "common/network/rpc/server_stream.h"
 
@@ -21,19 +23,21 @@ namespace conclave {
 // Enforces permissions and quotas on a stream. It authorizes each message of the client, and closes
 // the stream when the login expires or is revoked. It throttles a producer by pausing reads. It
 // throttles a consumer by reporting pending bytes, so that the sender waits for OnDrained().
+// Other streams may have used up the quota meanwhile, so records can also wait in a QuotaBacklog.
 //
 // Not thread-safe; use it on the executor of the operation.
 template <class In, class Out>
 class GuardedStream : public TypedServerStream<In, Out>, private MessageHandler<In> {
  public:
-  // `context` is the context of `stream`, and must have a guard.
+  // `context` is the context of `stream`, and must have a guard. `memory` is for the backlog.
   GuardedStream(std::unique_ptr<TypedServerStream<In, Out>> stream, RequestContext context,
-                v1::QuotaKind quota, Executor& executor)
+                v1::QuotaKind quota, std::optional<FairBudget> memory, Executor& executor)
       : stream_(std::move(stream)),
         context_(std::move(context)),
         guard_(*context_.guard),
         quota_(quota),
-        executor_(executor) {}
+        executor_(executor),
+        backlog_(context_, std::move(memory), executor) {}
   ~GuardedStream() override {
     if (check_timer_) executor_.Cancel(*check_timer_);
     if (throttle_timer_) executor_.Cancel(*throttle_timer_);
@@ -47,13 +51,18 @@ class GuardedStream : public TypedServerStream<In, Out>, private MessageHandler<
   }
   void Send(const Out& message) override {
     if (is_refused_) return;
-    stream_->Send(message);
-    guard_.CountResponse(ProtoOf(message), PayloadsOf(message));
+    if (quota_ == v1::QUOTA_KIND_FETCH && backlog_.MustWait())
+      return Hold(QuotaBytesOf(message), [this, copy = Out(message)] { SendNow(copy); });
+    SendNow(message);
     if (quota_ != v1::QUOTA_KIND_FETCH) return;
     ChargeFor(message, guard_);
     Throttle();
   }
-  void Finish(absl::Status status) override { stream_->Finish(std::move(status)); }
+  void Finish(absl::Status status) override {
+    // The client still gets the waiting responses, but nobody would answer its waiting requests.
+    if (quota_ != v1::QUOTA_KIND_FETCH) backlog_.Clear();
+    backlog_.RunInOrder([this, status = std::move(status)] { stream_->Finish(status); });
+  }
   void SetReading(bool reading) override {
     wants_messages_ = reading;
     stream_->SetReading(reading && !throttle_timer_);
@@ -65,6 +74,7 @@ class GuardedStream : public TypedServerStream<In, Out>, private MessageHandler<
 
  private:
   static constexpr Duration kCheckInterval = Duration::Milliseconds(500);
+  static constexpr Duration kBacklogCheckInterval = Duration::Milliseconds(10);
 
   void OnMessage(In message) override {
     if (is_refused_) return;
@@ -73,25 +83,47 @@ class GuardedStream : public TypedServerStream<In, Out>, private MessageHandler<
       return Refuse(std::move(allowed));
     }
     FitToQuota(message, guard_);
+    ChargeRequest();
     if (quota_ == v1::QUOTA_KIND_PRODUCE) {
+      if (backlog_.MustWait()) {
+        const size_t bytes = QuotaBytesOf(message);
+        return Hold(bytes, [this, held = std::move(message)]() mutable {
+          handler_->OnMessage(std::move(held));
+        });
+      }
       ChargeFor(message, guard_);
       Throttle();
     }
-    ChargeRequest();
     handler_->OnMessage(std::move(message));
   }
-  void OnHalfClose() override { handler_->OnHalfClose(); }
+  void OnHalfClose() override {
+    if (quota_ != v1::QUOTA_KIND_PRODUCE) return handler_->OnHalfClose();
+    backlog_.RunInOrder([this] { handler_->OnHalfClose(); });
+  }
   void OnDrained() override {
     if (!throttle_timer_ || quota_ != v1::QUOTA_KIND_FETCH) handler_->OnDrained();
   }
   void OnClosed(absl::Status status) override {
     is_refused_ = true;
+    backlog_.Clear();
     handler_->OnClosed(std::move(status));
+  }
+
+  void SendNow(const Out& message) {
+    stream_->Send(message);
+    guard_.CountResponse(ProtoOf(message), PayloadsOf(message));
+  }
+
+  void Hold(size_t bytes, Executor::Task pass) {
+    if (absl::Status held = backlog_.Add(bytes, std::move(pass)); !held.ok())
+      return Refuse(std::move(held));
+    Throttle();
   }
 
   void Refuse(absl::Status why) {
     guard_.CountFailure();
     is_refused_ = true;
+    backlog_.Clear();
     stream_->Finish(std::move(why));
   }
 
@@ -124,6 +156,7 @@ class GuardedStream : public TypedServerStream<In, Out>, private MessageHandler<
     if (throttle_timer_ || context_.is_kafka) return;
     Duration wait = guard_.ThrottleTime();
     if (paused_until_) wait = std::max(wait, *paused_until_ - executor_.clock().Now());
+    if (!backlog_.empty()) wait = std::max(wait, kBacklogCheckInterval);
     if (wait <= Duration()) return;
     stream_->SetReading(false);
     throttle_timer_ = executor_.PostAfter(std::min(wait, kCheckInterval), [this] {
@@ -142,6 +175,8 @@ class GuardedStream : public TypedServerStream<In, Out>, private MessageHandler<
   CallGuard& guard_;
   const v1::QuotaKind quota_;
   Executor& executor_;
+  // Holds requests of a produce stream, or responses of a fetch stream.
+  QuotaBacklog backlog_;
   MessageHandler<In>* handler_ = nullptr;
   std::optional<TimerId> check_timer_;
   std::optional<TimerId> throttle_timer_;

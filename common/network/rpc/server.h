@@ -105,10 +105,10 @@ class MethodTable {
     CheckTypes(method.name, In::descriptor(), Out::descriptor());
     const auto rule = RuleOf(method.name, CheckedBy::kThisNode);
     auto operation = std::make_shared<StreamOperation<In, Out>>(
-        [rule, &executor, accept = std::move(accept)](
+        [rule, &executor, budget = BudgetOf(*rule), accept = std::move(accept)](
             std::unique_ptr<TypedServerStream<In, Out>> stream, RequestContext context) {
-          accept(std::make_unique<GuardedStream<In, Out>>(std::move(stream), std::move(context),
-                                                          rule->access().quota(), executor));
+          accept(std::make_unique<GuardedStream<In, Out>>(
+              std::move(stream), std::move(context), rule->access().quota(), budget, executor));
         });
     Add(method.name, {operation, &executor, rule,
                       [operation, name = method.name,
