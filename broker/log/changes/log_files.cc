@@ -10,6 +10,7 @@ LogFiles LogFiles::Clone() const {
   LogFiles copy{fs,
                 directory,
                 config,
+                segment_budget,
                 {},
                 std::make_unique<DerivedLogState>(*derived),
                 compaction,
