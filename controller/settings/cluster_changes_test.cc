@@ -188,6 +188,8 @@ TEST_F(ClusterChangesTest, AllBrokersNeedTheSameRetentionOfOffsets) {
   const std::string key = "offsets.retention.minutes";
   EXPECT_EQ(CodeOf({{key, "365d"}}, "1"), v1::INVALID_CONFIG);
   EXPECT_EQ(CodeOf({{"producer.id.expiration.ms", "1h"}}, "1"), v1::INVALID_CONFIG);
+  SetRetentionInFile(1, "525600");
+  EXPECT_EQ(FindUnequalExpiry(core.committed(), files_).size(), 1u) << "a new broker lacks it";
   SetRetentionInFile(1, "100");
   EXPECT_TRUE(FindUnequalExpiry(core.committed(), files_).empty());
   SetRetentionInFile(2, "20");

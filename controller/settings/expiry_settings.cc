@@ -26,6 +26,14 @@ constexpr ExpirySetting kExpirySettings[] = {
     {"transactional.id.expiration.ms", "transactional ids"},
     {"producer.id.expiration.ms", "idempotent producers"}};
 
+// Returns the value in effect with these sources; nullopt if it is no number.
+std::optional<int64_t> ValueOf(const char* key, const SettingSources& sources) {
+  const OriginatedValue in_effect = ValuesOf(*ClusterSettings().Find(key), sources).front();
+  int64_t value = 0;
+  if (!absl::SimpleAtoi(in_effect.value.value_or(""), &value)) return std::nullopt;
+  return value;
+}
+
 // Returns the value in effect on a broker; nullopt if that depends on a file that is unknown.
 std::optional<int64_t> ValueOn(BrokerId id, const char* key, SettingSources sources,
                                const BrokerAnswers& brokers) {
@@ -34,12 +42,9 @@ std::optional<int64_t> ValueOn(BrokerId id, const char* key, SettingSources sour
                           answer->second->broker_id() == id.value() &&
                           !answer->second->settings().empty();
   if (knows_file) sources.file = GivenSettings(answer->second->settings());
-  const OriginatedValue in_effect = ValuesOf(*ClusterSettings().Find(key), sources).front();
-  int64_t value = 0;
-  if ((!knows_file && in_effect.origin == v1::CONFIG_ORIGIN_DEFAULT) ||
-      !absl::SimpleAtoi(in_effect.value.value_or(""), &value))
+  if (!knows_file && !sources.broker.contains(key) && !sources.cluster.contains(key))
     return std::nullopt;
-  return value;
+  return ValueOf(key, sources);
 }
 
 SettingSources StoredFor(const MetadataImage& image, BrokerId id) {
@@ -97,14 +102,18 @@ std::vector<v1::HealthFinding> FindUnequalExpiry(const MetadataImage& image,
       if (const auto value = ValueOn(id, key, stored, brokers)) values.insert(*value);
       if (stored.broker.contains(key)) with_own_value.push_back(id.value());
     }
-    if (values.empty() || (values.size() == 1 && with_own_value.empty())) continue;
+    if (values.empty()) continue;
+    const bool is_kept_by_new_broker =
+        *values.rbegin() <= ValueOf(key, {.cluster = image.ClusterConfigs()});
+    if (values.size() == 1 && with_own_value.empty() && is_kept_by_new_broker) continue;
     v1::HealthFinding& finding = findings.emplace_back();
     finding.set_problem(v1::HEALTH_PROBLEM_SETTING_NOT_MET);
     finding.set_what(absl::StrCat(state, " can expire early when they move to another broker"));
     finding.set_next_step(
         absl::StrCat("Run 'conclave config set ", key, "=", *values.rbegin(), "'"));
     if (with_own_value.empty()) {
-      finding.set_cause(absl::StrCat("the files of the brokers have different values of ", key));
+      finding.set_cause(absl::StrCat("only the files of brokers set ", key,
+                                     ", so another broker can have a shorter value"));
     } else {
       finding.set_cause(absl::StrCat("these brokers have their own value of ", key, ": ",
                                      absl::StrJoin(with_own_value, ", ")));
