@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/base/types/ids.h"
+#include "common/data/config/retention_changes.h"
 #include "common/data/config/topic_config.h"
 #include "common/data/metadata/offsets_topic.h"
 #include "common/data/metadata/partition.h"
@@ -101,9 +102,12 @@ std::optional<v1::HealthFinding> FindProblemOfBroker(BrokerId id, const v1::Buck
     return BucketFinding(
         v1::HEALTH_PROBLEM_BUCKET_FAILS,
         broker + (loading > 0 ? unserved : " cannot use the bucket."), cause,
-        "Remove the cause; see docs/bucket.md. Until then, the "
-        "disks keep all records that are not uploaded, and retention and delete-records free "
-        "nothing in tiered topics. If a disk fills, see 'A disk is full' in docs/emergencies.md.");
+        absl::StrCat(
+            "Remove the cause; see docs/bucket.md. Until then, the "
+            "disks keep all records that are not uploaded, and retention and delete-records free "
+            "nothing in tiered topics. If a disk fills, see 'A disk is full' in "
+            "docs/emergencies.md. ",
+            kLinksFollowDeletions, "."));
   }
   if (loading > 0) {
     return BucketFinding(v1::HEALTH_PROBLEM_BUCKET_BEHIND, broker + unserved,

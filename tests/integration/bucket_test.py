@@ -354,6 +354,10 @@ class BucketTest(unittest.TestCase):
         cluster.kill_nodes()
         for folder in glob.glob(f"{self.directory}/topics/*/0/roots"):
             shutil.rmtree(folder)
+        unconfirmed = run(CONCLAVE, "quorum", "recover", "--data-dir", f"{cluster.dir}/controller-1/data",
+                          "--broker-disks", "snapshots")
+        self.assertEqual(unconfirmed.returncode, 1, unconfirmed.stderr)
+        self.assertIn("link pause", unconfirmed.stdout)
         recovery = run(CONCLAVE, "quorum", "recover", "--data-dir", f"{cluster.dir}/controller-1/data",
                        "--broker-disks", "current", "--yes")
         self.assertEqual(recovery.returncode, 0, recovery.stderr)
@@ -435,6 +439,7 @@ class BucketTest(unittest.TestCase):
         cluster.must("topic", "alter", "q-dead", "--set", "errors.deadletterqueue.group.enable=true")
         cluster.must("config", "set", "--group", "q", "share.retry.backoff.ms=0", "share.retry.backoff.max.ms=1")
         wait_until(lambda: "offset 1 of q-0 waits" in cluster.must("queue", "describe", "q"), "the reason is shown")
+        wait_until(lambda: "link pause" in cluster.must("queue", "describe", "q"), "the advice warns of links")
         cluster.must("produce", "q", stdin="new\nbad3")
         expect(accepted=51, dead_letters=2, waiting=1, archiving=1)
         wait_until(lambda: "offset 2 of q-0 waits" in queue()["dead_letter_problem"], "the letter's reason is shown")
@@ -459,6 +464,8 @@ class BucketTest(unittest.TestCase):
         cluster.kill_nodes()
         cluster.restart("--all")
         wait_until(lambda: "disks keep their uploaded" in cluster.cli("cluster", "health").stdout, "health knows it")
+        wait_until(lambda: "link pause" in " ".join(cluster.cli("bucket", "status").stdout.split()),
+                   "the advice warns of links")
         wait_until(lambda: len(cluster.json("topic", "describe", "t")["topics"][0]["partitions"][0]["isr"]) == 2,
                    "both replicas are in sync")
         self.assertNotEqual(cluster.cli("bucket", "flush", "--timeout", 5).returncode, 0)

@@ -100,8 +100,10 @@ std::string DescribeAddedDeletion(const std::map<std::string, std::string>& curr
   const bool affects_table =
       before.compaction && (IsLower(after.retention_age, before.retention_age) ||
                             IsLower(after.retention_bytes, before.retention_bytes));
+  const bool leaves_bucket = after.deletes_remote_records && !before.deletes_remote_records;
   return absl::StrCat("The brokers would ", absl::StrJoin(effects, ", and "),
-                      affects_table ? ". This includes the latest record of a key" : "");
+                      affects_table ? ". This includes the latest record of a key" : "",
+                      leaves_bucket ? absl::StrCat(". ", kLinksFollowDeletions) : "");
 }
 
 std::string DescribeAddedDeletionOfGroup(const std::map<std::string, std::string>& current,

@@ -6,6 +6,13 @@
 
 namespace conclave {
 
+// Each command or advice that gives up records after a failure shows this warning. A cluster does
+// not know which links read from it, and a link cannot distinguish a loss from a deletion.
+inline constexpr char kLinksFollowDeletions[] =
+    "If a link copies this cluster, the records that you give up here are also deleted from its "
+    "copy, which may be the last one. To keep them, first run 'conclave link pause' on the other "
+    "cluster, and save them there with 'conclave consume'";
+
 // Finds the topic settings whose change from `current` to `next` would delete more records. Returns
 // these settings with their current values, including defaults. Putting the result into `next`
 // prevents the deletion.

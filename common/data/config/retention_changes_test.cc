@@ -38,6 +38,13 @@ TEST(RetentionChangesTest, RestoresThePolicyTogetherWithTheLimitsThatItEnables) 
   ExpectNeeded(compacted, {{"retention.ms", "1"}}, compacted);
 }
 
+TEST(RetentionChangesTest, WarnsOfLinksIfATopicLeavesTheBucket) {
+  const std::string text = DescribeAddedDeletion(
+      {{"remote.storage.enable", "true"}},
+      {{"remote.storage.enable", "false"}, {"remote.log.delete.on.disable", "true"}});
+  EXPECT_TRUE(text.ends_with(kLinksFollowDeletions)) << text;
+}
+
 TEST(RetentionChangesTest, DescribesWhatAChangeWouldDelete) {
   EXPECT_EQ(DescribeAddedDeletion({{"cleanup.policy", "compact"}}, {}),
             "The brokers would delete records that are older than 7d (retention.ms). This includes "

@@ -12,6 +12,7 @@
 #include "common/base/error/error.h"
 #include "common/base/error/status_macros.h"
 #include "common/base/types/time.h"
+#include "common/data/config/retention_changes.h"
 #include "common/network/bucket/bucket_url.h"
 #include "conclave/v1/bucket.pb.h"
 #include "conclave/v1/errors.pb.h"
@@ -202,11 +203,8 @@ int UnsetBucket(const Globals& globals, bool allow_deletion) {
     request.set_action(v1::AlterBucketRequest::UNSET);
     request.set_allow_deletion(allow_deletion);
     const auto response = session.Call(&client::AdminClient::AlterBucket, request);
-    // This cluster does not know which links read from it.
     if (allow_deletion ? response.ok() : ErrorCodeOf(response.status()) == v1::POLICY_VIOLATION)
-      std::cerr
-          << "conclave: if a link copies this cluster, --allow-deletion deletes the records "
-             "in its copy, too. To keep them, run 'conclave link pause' there, and save them.\n";
+      std::cerr << "conclave: warning: " << kLinksFollowDeletions << ".\n";
     if (!response.ok()) return Report(response.status());
     return PrintResult(
         globals, {{"url", Json()}},

@@ -8,6 +8,7 @@
 #include "absl/strings/str_join.h"
 #include "common/base/bytes/printable.h"
 #include "common/base/error/error.h"
+#include "common/data/config/retention_changes.h"
 #include "tools/cli/base/cli.h"
 
 namespace conclave::tools {
@@ -91,7 +92,8 @@ void PrintShareProgress(const ShareProgress& progress) {
   if (!sum.read_problem().empty()) {
     std::cout << "\nRecords cannot be read: " << Printable(sum.read_problem())
               << "\nRun 'conclave cluster health'. If the records are lost for good, 'conclave "
-                 "topic delete-records' gives them up, with all earlier ones.\n";
+                 "topic delete-records' gives them up, with all earlier ones.\n"
+              << kLinksFollowDeletions << ".\n";
   }
   if (sum.totals().discarded() > 0) {
     std::cout << "\nDISCARDED: these records have failed while the group had no "

@@ -110,7 +110,8 @@ int Recover(const Globals& globals, const RecoverArguments& arguments) {
   if (leaves_bucket) {
     Explanations(globals)
         << "WARNING: the cluster gives up its bucket, and has only the records on its disks.\n"
-           "The bucket stays as it is, so that you can restore it into a new cluster.\n\n";
+           "The bucket stays as it is, so that you can restore it into a new cluster.\n"
+        << kLinksFollowDeletions << ".\n\n";
   }
   if (!arguments.yes && !AskForConfirmation()) return kRefused;
   Random random(EntropySeed());

@@ -6,6 +6,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
+#include "common/data/config/retention_changes.h"
 #include "tools/cli/base/option_checks.h"
 #include "tools/cli/session/admin_session.h"
 #include "tools/cli/session/topic_error.h"
@@ -70,9 +71,10 @@ int DeleteRecords(const Globals& globals, const Arguments& arguments) {
 void AddDeleteRecords(Command& topic, const Globals& globals, Run& run) {
   auto arguments = std::make_shared<Arguments>();
   Command* command = topic.AddCommand(
-      "delete-records",
-      "Permanently delete the records of a partition below an offset, on all replicas. Disk space "
-      "is freed only for segments that lie completely below it");
+      "delete-records", absl::StrCat("Permanently delete the records of a partition below an "
+                                     "offset, on all replicas. Disk space "
+                                     "is freed only for segments that lie completely below it. ",
+                                     kLinksFollowDeletions));
   command->AddOption("name", arguments->topic, "Name of the topic")
       ->Required()
       ->Check(Utf8Text())

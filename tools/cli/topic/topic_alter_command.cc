@@ -1,11 +1,14 @@
 #include <algorithm>
 #include <cstdint>
+#include <iostream>
 #include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "common/base/error/error.h"
+#include "common/data/config/retention_changes.h"
+#include "common/data/config/topic_config.h"
 #include "tools/cli/base/cli.h"
 #include "tools/cli/base/command_line.h"
 #include "tools/cli/base/option_checks.h"
@@ -93,6 +96,8 @@ int Alter(const Globals& globals, const AlterArguments& arguments) {
       }
     }
     if (describe.names().empty()) return exit_code;
+    if (arguments.allow_deletion && arguments.Changes(kRemoteDeleteOnDisable))
+      std::cerr << "conclave: warning: " << kLinksFollowDeletions << ".\n";
     const auto response = session.Call(&client::AdminClient::DescribeTopics, std::move(describe));
     if (!response.ok()) return Report(response.status());
     std::vector<v1::TopicDescription> topics;
