@@ -69,6 +69,9 @@ std::string CutConsequences(const v1::CutReport& cut, const v1::CutChoice& choic
         "Groups get their newest offsets, so applications may skip work whose results are lost.\n";
   return absl::StrCat(
       text,
+      "If you have set a group back after the cut, set it back again. It may otherwise miss its "
+      "replay, or continue "
+      "in the middle of a replay whose first results are lost.\n",
       LineOfCutTexts("Results may be lost for good in what the cut excludes", choice.excluded()),
       LineOfCutTexts("Results are lost for good in topics that are not copied",
                      cut.uncopied_topics()),

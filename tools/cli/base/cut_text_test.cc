@@ -10,7 +10,8 @@ namespace {
 
 TEST(CutTextTest, WarnsOfEachLimitOfAnAsynchronousCopy) {
   const std::string text = CutConsequences(v1::CutReport(), v1::CutChoice());
-  for (const char* limit : {"suppress()", "Flink", "no offset there", "Retention and compaction"})
+  for (const char* limit :
+       {"suppress()", "Flink", "no offset there", "Retention and compaction", "set it back again"})
     EXPECT_THAT(text, testing::HasSubstr(limit));
 }
 

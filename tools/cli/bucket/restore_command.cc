@@ -109,8 +109,10 @@ std::string RestoredGroupsText(const v1::SetBucketResponse& restored,
                                const RestoreOptions& options) {
   return CutConsequences(restored.cut(),
                          CutChoiceOf(options.excluded_from_cut, restored.uses_newest_offsets())) +
-         "If you have set a group back after the cut, set it back again. It may otherwise continue "
-         "in the middle of a replay whose first results are lost.\n";
+         "If the old cluster was the destination of a link, its copied topics and groups are only "
+         "as new as the link's cut. That cut is older than the cut of this restore, and the backup "
+         "does not "
+         "record it. Choose the checkpoint of a Flink job by the link's cut.\n";
 }
 
 }  // namespace
