@@ -130,6 +130,12 @@ Future<absl::StatusOr<v1::LinkedPartitionRecord>> PlanAlignment(const SourceAndM
   if (record.state() == v1::COPY_STATE_RESTARTING) co_return WithRewind(logs, record, rewind);
   CO_ASSIGN_OR_RETURN(const RecordComparison comparison,
                       co_await logs.CompareEnds(kRecordsToAlign, std::nullopt));
+  // Both logs may have only gaps and markers at these offsets, for example after aborted
+  // transactions. They then agree, so a mirror that cannot be rewound need not stop.
+  if (comparison.equal_records() == 0 && comparison.agreed_end() == logs.log.end &&
+      logs.log.start == logs.bounds.start && !logs.log.open_transaction &&
+      !logs.target.CanRewind(Offset(0)))
+    co_return copying;
   if (comparison.equal_records() > 0) rewind.set_offset(comparison.agreed_end().value());
   if (Offset(rewind.offset()) < logs.log.end) {
     CO_ASSIGN_OR_RETURN(rewind, co_await RespectCompaction(logs, rewind));

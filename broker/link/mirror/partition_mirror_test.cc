@@ -149,6 +149,35 @@ TEST_F(PartitionMirrorTest, ATakenOverLogContinuesIfTheSourceHasDeletedAllItsRec
   EXPECT_EQ(log_.end, Offset(4));
 }
 
+class TakeOverWithoutRecordsTest : public PartitionMirrorTest {
+ protected:
+  // Takes over a log that has only markers at the offsets 0 and 1, and that cannot be rewound.
+  void TakeOver(const std::string& values_of_source) {
+    is_paused_ = true;
+    RunSeconds(2);
+    source_.values = values_of_source;
+    ++source_.leader_epoch;
+    log_.batches = {MarkerAt(0, /*producer=*/7), MarkerAt(1, /*producer=*/8)};
+    log_.end = Offset(2);
+    can_rewind_ = false;
+    record_.set_state(v1::COPY_STATE_ALIGNING);
+    is_paused_ = false;
+    RunSeconds(15);
+  }
+};
+
+TEST_F(TakeOverWithoutRecordsTest, ContinuesIfTheSourceHasNoRecordsThereEither) {
+  TakeOver("__cd");
+  EXPECT_EQ(record_.state(), v1::COPY_STATE_COPYING);
+  EXPECT_EQ(log_.end, Offset(4));
+}
+
+TEST_F(TakeOverWithoutRecordsTest, StopsIfTheSourceHasARecordThere) {
+  TakeOver("_bcd");
+  EXPECT_EQ(record_.state(), v1::COPY_STATE_DIVERGED);
+  EXPECT_EQ(log_.end, Offset(2));
+}
+
 TEST_F(PartitionMirrorTest, ATakeOverRemembersTheCommitsThatItsFirstRewindRemoves) {
   is_paused_ = true;
   RunSeconds(2);
