@@ -11,9 +11,9 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "common/base/types/time.h"
+#include "common/data/redrive/handled_offsets.h"
 #include "tools/cli/session/admin_session.h"
 #include "tools/redrive/dead_letter.h"
-#include "tools/redrive/handled_offsets.h"
 #include "tools/redrive/range_reader.h"
 
 namespace conclave::tools {

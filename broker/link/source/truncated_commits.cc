@@ -11,7 +11,9 @@
 #include "common/base/error/coroutine_macros.h"
 #include "common/base/error/error.h"
 #include "common/base/executor/future.h"
+#include "common/base/types/ids.h"
 #include "common/data/kafka/messages/offset_for_leader_epoch.h"
+#include "common/data/redrive/handled_offsets.h"
 
 namespace conclave::link {
 namespace {
@@ -40,6 +42,8 @@ Future<absl::Status> CheckCommitsOfEpoch(SourceClient& source, std::string leade
       if (!checked || answer.end_offset < 0) continue;
       for (SourceGroup* group : checked.mapped().groups) {
         SourceGroup::Commit& commit = group->offsets.at(checked.key());
+        commit.metadata =
+            LimitRedriveRanges(Offset(commit.offset), commit.metadata, Offset(answer.end_offset));
         if (commit.offset <= answer.end_offset) continue;
         commit.lowered_from = commit.lowered_from.value_or(commit.offset);
         commit.offset = answer.end_offset;

@@ -109,6 +109,28 @@ TEST_F(CutSyncTest, AnOldCutGoesBackToATruncationToo) {
   EXPECT_EQ(CopyCommit(4), 1);
 }
 
+// A redrive has sent the letters 1 and 2 back, but not letter 0.
+TEST_F(CutSyncTest, TheRangesOfARedriveEndAtATruncationAtTheSource) {
+  source_.metadata_of_commits = "redrive 0 1 2";
+  CopyCommit(0);
+  EXPECT_EQ(metadata_, "redrive 0 1 2");
+  report_.set_agreed_source_epoch(source_.leader_epoch = 1);
+  source_.end_of_first_epoch = 2;
+  CopyCommit(0);
+  EXPECT_EQ(metadata_, "redrive 0 1 1");
+}
+
+TEST_F(CutSyncTest, TheRangesOfARedriveEndWhereTheCopyEnds) {
+  clusters_.link.mutable_settings()->mutable_cut()->add_excluded("t-0");
+  source_.values += "de";
+  source_.metadata_of_commits = "redrive 0 2 3";
+  CopyCommit(0);
+  EXPECT_EQ(metadata_, "redrive 0 2 1");
+  report_.set_copied_end(5);
+  CopyCommit(0);
+  EXPECT_EQ(metadata_, "redrive 0 2 3");
+}
+
 TEST_F(CutSyncTest, AnOldCutLeavesTheFinalMetadataOfAMovedGroup) {
   source_.metadata_of_commits = "old";
   CopyCommit(1);

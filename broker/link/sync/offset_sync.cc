@@ -11,6 +11,7 @@
 #include "common/base/error/coroutine_macros.h"
 #include "common/base/types/ids.h"
 #include "common/data/link/name_filter.h"
+#include "common/data/redrive/handled_offsets.h"
 #include "conclave/internal/link_updates.pb.h"
 
 namespace conclave::link {
@@ -96,7 +97,8 @@ struct OffsetWriter : OffsetRound {
     offset.set_offset(std::min(commit.offset, copy->second.copied_end()));
     offset.set_offset(std::max(offset.offset(), lowest));
     if (offset.offset() == commit.offset && commit.metadata.size() <= kMaxOffsetMetadataBytes)
-      offset.set_metadata(commit.metadata);
+      offset.set_metadata(LimitRedriveRanges(Offset(commit.offset), commit.metadata,
+                                             Offset(copy->second.copied_end())));
     if (stored) offset.set_previous(*stored);
     return offset;
   }

@@ -1,12 +1,12 @@
-#ifndef CONCLAVE_TOOLS_REDRIVE_HANDLED_OFFSETS_H_
-#define CONCLAVE_TOOLS_REDRIVE_HANDLED_OFFSETS_H_
+#ifndef CONCLAVE_COMMON_DATA_REDRIVE_HANDLED_OFFSETS_H_
+#define CONCLAVE_COMMON_DATA_REDRIVE_HANDLED_OFFSETS_H_
 #include <cstdint>
 #include <map>
 #include <string>
 
 #include "common/base/types/ids.h"
 
-namespace conclave::tools {
+namespace conclave {
 
 // The offsets of one partition with dead letters that redrives have handled: all below next(), and
 // some ranges above it. A committed offset and its metadata store them.
@@ -33,6 +33,11 @@ class HandledOffsets {
   std::map<Offset, Offset> ranges_;
 };
 
-}  // namespace conclave::tools
+// Returns the metadata of the committed `offset` for a log that ends at `log_end`. If the metadata
+// holds the ranges of a redrive, the result lacks their offsets from `log_end` on, because other
+// letters may get these offsets. Any other metadata stays as it is.
+std::string LimitRedriveRanges(Offset offset, const std::string& metadata, Offset log_end);
 
-#endif  // CONCLAVE_TOOLS_REDRIVE_HANDLED_OFFSETS_H_
+}  // namespace conclave
+
+#endif  // CONCLAVE_COMMON_DATA_REDRIVE_HANDLED_OFFSETS_H_

@@ -1,4 +1,4 @@
-#include "tools/redrive/handled_offsets.h"
+#include "common/data/redrive/handled_offsets.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -10,18 +10,27 @@
 #include "absl/strings/str_cat.h"
 #include "common/base/types/ids.h"
 
-namespace conclave::tools {
+namespace conclave {
+namespace {
+
+// This first word tells the metadata of a redrive from that of other applications.
+// StaleOffsetCorrector also looks for it.
+constexpr char kMarker[] = "redrive";
+
+}  // namespace
 
 HandledOffsets::HandledOffsets(Offset next, const std::string& metadata) : next_(next) {
   std::istringstream text(metadata);
   int64_t end = 0;
-  if (!(text >> end) || end != next.value() || end > INT64_MAX / 2) return;
+  std::string marker;
+  if (!(text >> marker >> end) || marker != kMarker || end != next.value() || end > INT64_MAX / 2)
+    return;
   for (uint32_t gap = 0, size = 0; text >> gap >> size; end += int64_t{gap} + size)
     Add(Offset(end + gap), Offset(end + gap + size));
 }
 
 std::string HandledOffsets::Encode() const {
-  std::string text = ranges_.empty() ? "" : ToString(next_);
+  std::string text = ranges_.empty() ? "" : absl::StrCat(kMarker, " ", next_.value());
   for (Offset previous = next_; const auto& [begin, end] : ranges_)
     absl::StrAppend(&text, " ", begin - std::exchange(previous, end), " ", end - begin);
   return text;
@@ -57,4 +66,12 @@ int64_t HandledOffsets::CountLeft(Offset log_end) const {
   return left;
 }
 
-}  // namespace conclave::tools
+std::string LimitRedriveRanges(Offset offset, const std::string& metadata, Offset log_end) {
+  if (!metadata.starts_with(kMarker)) return metadata;
+  HandledOffsets handled(offset, metadata);
+  if (handled.Encode() != metadata) return metadata;
+  handled.Truncate(log_end);
+  return handled.Encode();
+}
+
+}  // namespace conclave
