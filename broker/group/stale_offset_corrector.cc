@@ -62,6 +62,12 @@ void AddFirstOffsets(const TopicView& topics, const std::string& name, const Gro
   }
 }
 
+// Returns true if HandledOffsets has written the metadata, which then lists dead letters above the
+// offset that a redrive has sent back.
+bool HasRangesOfRedrive(const StoredOffset& stored) {
+  return stored.metadata.starts_with("redrive ");
+}
+
 }  // namespace
 
 bool StaleOffsetCorrector::FitIntoLog(const std::string& group, const PartitionId& id,
@@ -73,8 +79,10 @@ bool StaleOffsetCorrector::FitIntoLog(const std::string& group, const PartitionI
   bool drops_metadata = is_restored && restore->group_offset && !stored.metadata.empty() &&
                         restore->progress_checksum != Crc32c(stored.metadata);
   if (drops_metadata) stored.metadata.clear();
-  // A consumer below the log start may jump to the end, and so skip all restored records.
-  if (is_restored && stored.offset >= Offset(0) && stored.offset < restore->log_start) {
+  // A consumer below the log start may jump to the end, and so skip all restored records. A redrive
+  // never does that, and its ranges are valid only with their own offset and leader epoch.
+  if (is_restored && stored.offset >= Offset(0) && stored.offset < restore->log_start &&
+      !HasRangesOfRedrive(stored)) {
     stored.offset = restore->log_start;
     stored.leader_epoch = LeaderEpoch(-1);
   }

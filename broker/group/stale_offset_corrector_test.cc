@@ -97,6 +97,18 @@ TEST_F(StaleOffsetCorrectorTest, AnOffsetBelowTheRestoredRecordsMovesToTheFirstO
   EXPECT_EQ(Read(1), 60);
 }
 
+TEST_F(StaleOffsetCorrectorTest, TheOffsetOfARedriveStaysWithItsRangesBelowTheRestoredRecords) {
+  harness_.Commit("g", "", -1, harness_.P("t", 0), 40, "redrive 40 25 3");
+  harness_.Commit("g", "", -1, harness_.P("t", 1), 40, "other text");
+  harness_.restored_end =
+      RestoredEnd{.restore_epoch = LeaderEpoch(1), .offset = Offset(500), .log_start = Offset(60)};
+  harness_.FailOver();
+  EXPECT_EQ(Read(0), 40);
+  EXPECT_EQ(harness_.coordinator->committed().Find("g")->offsets.at(harness_.P("t", 0)).metadata,
+            "redrive 40 25 3");
+  EXPECT_EQ(Read(1), 60);
+}
+
 TEST_F(StaleOffsetCorrectorTest, MetadataStaysOnlyIfTheCutHasIt) {
   harness_.Commit("g", "", -1, harness_.P("t", 0), 40, "at the cut");
   harness_.Commit("g", "", -1, harness_.P("t", 1), 40, "newer");
