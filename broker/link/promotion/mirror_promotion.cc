@@ -52,13 +52,13 @@ Future<absl::StatusOr<v1::PromoteLinkResponse>> MirrorPromotion::Promote(
   } else if (!is_done) {
     co_await FindObstacles(request);
   }
-  if (!is_done) CheckBucket(request.force());
   WarnOfDeniedWrites();
   if (!is_done && found_.obstacles.empty() && !request.validate_only()) {
     const absl::Status committed = co_await Commit(request);
     if (ErrorCodeOf(committed) != v1::INVALID_UPDATE_VERSION) CO_RETURN_IF_ERROR(committed);
     if (!committed.ok()) found_.obstacles.emplace_back(committed.message());
   }
+  ReportOffsetsBeyondCut();
   v1::PromoteLinkResponse response;
   found_.AddTo(response);
   if (found_.obstacles.empty()) response.mutable_topics()->Add(names.begin(), names.end());
@@ -72,6 +72,7 @@ Future<bool> MirrorPromotion::FindRisksOfForce() {
       "groups continue at the last consistent cut, share groups at their oldest unfinished record "
       "there, and the last transactions may be incomplete");
   WarnOfEarlierPromotions();
+  CheckBucket(/*is_forced=*/true);
   const LocalGroups groups = co_await CheckLocalGroups();
   for (std::string& text : DescribeDiscardingQueues(local_.image(), groups))
     found_.warnings.push_back(std::move(text));
@@ -115,7 +116,9 @@ Future<absl::StatusOr<v1::MoveLinkGroupsResponse>> MirrorPromotion::MoveGroups(
         CheckQueueMove(local_.image(), queue, found_);
     }
     co_await WarnOfLateWrites();
+    if (found_.obstacles.empty()) co_await StoreFinalOffsets();
   }
+  ReportOffsetsBeyondCut();
   v1::MoveLinkGroupsResponse response;
   found_.AddTo(response);
   co_return response;
@@ -260,6 +263,7 @@ void MirrorPromotion::CheckGroup(const std::string& name, bool accepts_repeats) 
   if (const auto recent = recent_committers_.find(name); recent != recent_committers_.end())
     return found_.obstacles.push_back(
         absl::StrCat("group ", SourceText(name), ": ", recent->second));
+  checked_groups_.push_back(name);
   found_.CheckGroup(name, before_.groups, after_.groups, after_.ends);
   if (!after_.groups.contains(name)) return;
   const MirroredGroup& group = after_.groups.at(name);
@@ -275,23 +279,59 @@ void MirrorPromotion::CheckGroup(const std::string& name, bool accepts_repeats) 
   found_.CheckQuietPartitions(name, group, after_.ends, accepts_repeats);
 }
 
-Future<absl::Status> MirrorPromotion::Observe(Observation& observation, IsFinal is_final) {
+Future<absl::Status> MirrorPromotion::Observe(Observation& observation) {
   CO_RETURN_IF_ERROR(co_await (*source_)->RefreshFromAll());
   LinkedTopics topics = LinkedTopicsOf(local_.image(), link_.id());
   std::erase_if(topics, [this](const auto& entry) {
     return !entry.second.record.is_promoted() && !topics_.contains(entry.first);
   });
-  CO_ASSIGN_OR_RETURN(const SourceGroups newest,
+  CO_ASSIGN_OR_RETURN(observation.at_source,
                       co_await ReadLinkedGroups(Ends(), topics, /*requires_stable=*/true));
   observation.ends = co_await ReadSourceEnds(**source_, topics_);
   copies_ = co_await local_.DescribeCopies(link_.id());
-  are_topics_copied_ = FindUncopiedEnd(topics_, copies_, observation.ends).empty();
-  SourceGroups usable = newest;
-  std::erase_if(
-      usable, [&](const auto& entry) { return !is_final || !is_final(entry.first, entry.second); });
-  const OffsetRound round{topics, copies_, newest, usable, before_.groups};
+  observation.topics = std::move(topics);
+  // Without usable offsets, the round leaves the groups at the consistent cut.
+  const SourceGroups none;
+  const OffsetRound round{observation.topics, copies_, observation.at_source, none, before_.groups};
   observation.groups = co_await StoreOffsets(Ends(), round);
   co_return absl::OkStatus();
+}
+
+void MirrorPromotion::PlanFinalOffsets(const IsFinal& is_final) {
+  for (const auto& [name, at_source] : after_.at_source) {
+    if (!is_final(name, at_source)) continue;
+    final_groups_[name] = at_source;
+    MirroredGroup& group = after_.groups.at(name);
+    for (auto& [key, position] : group.positions) {
+      const v1::CopyReport* copy = FindCopy(topics_, copies_, key);
+      const auto leader = (*source_)->metadata()->GetLeader(
+          key.first, after_.topics.at(key.first).record.source_topic_id(), key.second);
+      const bool agrees = copy != nullptr && leader.ok() && copy->has_agreed_source_epoch() &&
+                          copy->agreed_source_epoch() >= leader->epoch;
+      if (agrees && !group.has_members_here && !position.has_moved)
+        position.here = std::min(position.at_source, copy->copied_end());
+    }
+  }
+}
+
+Future<bool> MirrorPromotion::StoreFinalOffsets() {
+  has_stored_offsets_ = !final_groups_.empty();
+  const OffsetRound round{after_.topics, copies_, final_groups_, final_groups_, before_.groups};
+  const MirroredGroups stored = co_await StoreOffsets(Ends(), round);
+  for (const auto& [name, group] : stored) after_.groups[name] = group;
+  PromotionObstacles again;
+  for (const std::string& name : checked_groups_)
+    again.CheckGroup(name, before_.groups, after_.groups, after_.ends);
+  found_.obstacles.insert(found_.obstacles.end(), again.obstacles.begin(), again.obstacles.end());
+  co_return true;
+}
+
+void MirrorPromotion::ReportOffsetsBeyondCut() {
+  if (!has_stored_offsets_ || lagging_.empty() || found_.obstacles.empty()) return;
+  found_.obstacles.push_back(absl::StrCat(
+      "this attempt has already stored the final offsets of groups, although ", lagging_,
+      " is behind. If the source is lost before it has caught up, these groups skip the work "
+      "whose results it lacks"));
 }
 
 Future<bool> MirrorPromotion::FindRecentCommitters(MustBeQuiet must_be_quiet, int64_t quiet_ms) {
@@ -321,17 +361,18 @@ Future<bool> MirrorPromotion::ObserveTwice(IsFinal is_final, MustBeQuiet must_be
   if (link_.settings().is_paused())
     observed = MakeError(v1::NOT_READY, "the link is paused; run 'conclave link resume ",
                          link_.name(), "'");
-  if (observed.ok()) observed = co_await Observe(before_, nullptr);
+  if (observed.ok()) observed = co_await Observe(before_);
   if (observed.ok()) {
     co_await FindRecentCommitters(must_be_quiet, group_quiet_ms);
     const LinkedTopics all = CopiedTopicsOf(local_.image(), link_.id());
     const SourceEnds ends = co_await ReadSourceEnds(**source_, all);
     co_await Delay(executor_, Duration::Seconds(1));
-    observed = co_await Observe(after_, is_final);
-    if (const std::string lagging = FindUncopiedEnd(all, copies_, ends);
-        !lagging.empty() && !after_.groups.empty())
+    observed = co_await Observe(after_);
+    if (observed.ok()) PlanFinalOffsets(is_final);
+    lagging_ = FindUncopiedEnd(all, copies_, ends);
+    if (!lagging_.empty() && !after_.groups.empty())
       found_.warnings.push_back(
-          absl::StrCat(lagging,
+          absl::StrCat(lagging_,
                        " is behind. If the source is lost before it has caught up, the groups that "
                        "move now skip the work whose results it lacks"));
   }
@@ -340,10 +381,8 @@ Future<bool> MirrorPromotion::ObserveTwice(IsFinal is_final, MustBeQuiet must_be
 }
 
 Future<bool> MirrorPromotion::FindObstacles(const v1::PromoteLinkRequest& request) {
-  // A failed attempt must leave consistent offsets, because a forced promotion may follow it.
   const IsFinal is_final = [&](const std::string& name, const SourceGroup& group) {
-    return !request.validate_only() && are_topics_copied_ &&
-           (HasStopped(name, group) || std::ranges::count(request.ignored_groups(), name) > 0);
+    return HasStopped(name, group) || std::ranges::count(request.ignored_groups(), name) > 0;
   };
   found_.quiet_ms = request.quiet_ms();
   // The topics get no more records at the source, so a consumer at their end cannot read any.
@@ -356,6 +395,7 @@ Future<bool> MirrorPromotion::FindObstacles(const v1::PromoteLinkRequest& reques
   CheckGroups(request);
   co_await CheckQueues(request);
   co_await CheckTopics({}, found_);
+  CheckBucket(/*is_forced=*/false);
   if (!found_.obstacles.empty()) co_return co_await NameOpenTransactions();
   co_await WarnOfLateWrites();
   WarnOfOffsetsOnlyHere(co_await CheckLocalGroups());
@@ -369,10 +409,16 @@ Future<bool> MirrorPromotion::FindObstacles(const v1::PromoteLinkRequest& reques
         .push_back(
             absl::StrCat("Flink jobs cannot repeat their last commits here: ", read.message()));
   }
+  if (found_.obstacles.empty() && !request.validate_only()) co_await StoreFinalOffsets();
+  if (!found_.obstacles.empty()) co_return false;
+  // Groups at the cut may need the records that the source has deleted, so the mirrors keep them
+  // until the final offsets are stored.
+  LogStarts released;
+  if (!request.validate_only()) released = StartsToRelease(topics_, copies_, after_.ends);
   // This is the last request to the source before the promotion, so producers have little time to
   // write records that the mirror misses.
   PromotionObstacles last;
-  co_await CheckTopics(StartsToRelease(topics_, copies_, after_.ends), last);
+  co_await CheckTopics(std::move(released), last);
   if (last.obstacles.empty()) CheckDeletions(request.accepts_repeats());
   found_.has_seen_writes |= last.has_seen_writes;
   found_.obstacles.insert(found_.obstacles.end(), last.obstacles.begin(), last.obstacles.end());

@@ -50,22 +50,32 @@ class MirrorPromotion {
 
  private:
   struct Observation {
+    LinkedTopics topics;
+    SourceGroups at_source;
     MirroredGroups groups;
     SourceEnds ends;
   };
 
   LinkClusters Ends() const { return {link_, **source_, local_}; }
-  // Copies the group offsets and reads the source's end offsets, twice, to detect clients that are
-  // still active there. Returns false if a problem blocks the promotion.
-  // `is_final` selects the groups that get their newest offsets, without waiting for a consistent
-  // cut.
+  // Reads the source's group offsets and end offsets, twice, to detect clients that are still
+  // active there. Returns false if a problem blocks the promotion.
+  // `is_final` selects the groups that get their newest offsets if the attempt finds no obstacle.
   using IsFinal = std::function<bool(const std::string& name, const SourceGroup& group)>;
   // `must_be_quiet` selects the groups that must not have committed for `group_quiet_ms`.
   using MustBeQuiet = std::function<bool(const std::string& name, const MirroredGroup& group)>;
   Future<bool> ObserveTwice(IsFinal is_final, MustBeQuiet must_be_quiet, int64_t group_quiet_ms);
   // Fills `recent_committers_` after the first observation.
   Future<bool> FindRecentCommitters(MustBeQuiet must_be_quiet, int64_t quiet_ms);
-  Future<absl::Status> Observe(Observation& observation, IsFinal is_final);
+  Future<absl::Status> Observe(Observation& observation);
+  // Fills `final_groups_`, and changes `after_` as if their offsets were stored. The checks can
+  // then run before the attempt has any effect on the offsets.
+  void PlanFinalOffsets(const IsFinal& is_final);
+  // Stores the offsets of `final_groups_`, which may be beyond the consistent cut. Call it only if
+  // the checks have found no obstacle, because a forced promotion may follow a refused attempt.
+  // Adds an obstacle if a group does not get its offsets.
+  Future<bool> StoreFinalOffsets();
+  // Tells the operator if the attempt has failed after it has stored offsets beyond the cut.
+  void ReportOffsetsBeyondCut();
   Future<bool> CheckTopics(LogStarts released, PromotionObstacles& found);
   // Finds the transactions whose commit a producer may repeat in this cluster.
   Future<absl::Status> FindCopiedCommits();
@@ -113,8 +123,12 @@ class MirrorPromotion {
   // The groups without members whose consumers may still run at the source, with the reason.
   std::map<std::string, std::string> recent_committers_;
   MirrorReports copies_;
-  // True if the mirrors had reached the ends of the last observation.
-  bool are_topics_copied_ = false;
+  SourceGroups final_groups_;
+  // The groups that must have their final offsets before the attempt succeeds.
+  std::vector<std::string> checked_groups_;
+  // A partition whose copy may lack results of the final groups; empty if there is none.
+  std::string lagging_;
+  bool has_stored_offsets_ = false;
   std::vector<uint64_t> commits_;
   PromotionObstacles found_;
 };

@@ -202,6 +202,42 @@ TEST_F(MirrorPromotionTest, AQueueAndItsDeadLettersMoveOnlyTogether) {
   EXPECT_THAT(Promote().obstacles(), testing::IsEmpty());
 }
 
+TEST_F(MirrorPromotionTest, ARefusedAttemptLeavesTheOffsetsAtTheCut) {
+  source_.groups["g"] = 3;
+  offsets_["g"] = 1;
+  source_.topics.push_back("u");
+  EXPECT_THAT(Promote().obstacles(), Contains(HasSubstr("topic u is new")));
+  EXPECT_EQ(offsets_.at("g"), 1);
+  v1::MoveLinkGroupsRequest move;
+  move.add_groups("g");
+  EXPECT_THAT(Attempt(&MirrorPromotion::MoveGroups, move).obstacles(),
+              Contains(HasSubstr("topic u is new")));
+  EXPECT_EQ(offsets_.at("g"), 1);
+  source_.topics.pop_back();
+  EXPECT_THAT(Attempt(&MirrorPromotion::MoveGroups, move).obstacles(), testing::IsEmpty());
+  EXPECT_EQ(offsets_.at("g"), 3);
+}
+
+TEST_F(MirrorPromotionTest, OnlyAPromotionThatTakesPlaceStoresTheFinalOffsets) {
+  source_.groups["g"] = 3;
+  offsets_["g"] = 1;
+  request_.set_validate_only(true);
+  EXPECT_THAT(Promote().obstacles(), testing::IsEmpty());
+  EXPECT_EQ(offsets_.at("g"), 1);
+  request_.set_validate_only(false);
+  EXPECT_THAT(Promote().obstacles(), testing::IsEmpty());
+  EXPECT_EQ(offsets_.at("g"), 3);
+}
+
+TEST_F(MirrorPromotionTest, ADamagedBucketLeavesTheOffsetsAtTheCut) {
+  Replay(metadata_testing::BatchOf().Tiered(metadata_testing::TopicNumber(1), 3,
+                                            /*is_incomplete=*/true));
+  source_.groups["g"] = 3;
+  offsets_["g"] = 1;
+  EXPECT_THAT(Promote().obstacles(), Contains(HasSubstr("topic t may lack old records")));
+  EXPECT_EQ(offsets_.at("g"), 1);
+}
+
 TEST_F(MirrorPromotionTest, NeitherATrialNorIgnoringLetsAQueueDiscardJobs) {
   const auto discards = Contains(HasSubstr("would discard failed jobs"));
   source_.queues["q"] = "dead";
