@@ -106,6 +106,26 @@ class LinkChangesTest : public ::testing::Test {
   PartitionId id_;
 };
 
+TEST_F(LinkChangesTest, ALinkTakesNoTopicOverInARehearsal) {
+  const TopicId own = metadata_testing::TopicNumber(1);
+  Apply({metadata_testing::BatchOf().Tiered(own, 3).batch()});
+  v1::UpdateLinkRequest request;
+  request.set_link_id(8);
+  v1::LinkRecord& link = *request.mutable_created();
+  link.set_id(8);
+  link.set_name("seed");
+  link.add_bootstrap("kafka:9092");
+  link.add_topics_to_take_over(own.ToBytes());
+  const auto create = [&] { return ErrorCodeOf(UpdateLink(image_, {}, request, {}).status()); };
+  EXPECT_EQ(create(), v1::NONE);
+  v1::MetadataBatch batch;
+  (*batch.add_records()->mutable_bucket() = image_.bucket().record()).set_is_rehearsal(true);
+  Apply({batch});
+  EXPECT_EQ(create(), v1::POLICY_VIOLATION);
+  link.clear_topics_to_take_over();
+  EXPECT_EQ(create(), v1::NONE);
+}
+
 TEST_F(LinkChangesTest, ATieredCopyOfACompactedTopicKeepsAllRecords) {
   const auto follow = [this](const std::string& policy) {
     v1::UpdateLinkRequest request;

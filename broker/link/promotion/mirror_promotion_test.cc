@@ -76,6 +76,17 @@ TEST_F(MirrorPromotionTest, NamesATieredTopicIfTheBucketLacksObjects) {
   EXPECT_TRUE(promoted_);
 }
 
+TEST_F(MirrorPromotionTest, ARehearsalDoesNotOwnTheRecordsInItsBucket) {
+  Replay(metadata_testing::BatchOf().Tiered(metadata_testing::TopicNumber(1), 3));
+  metadata_testing::BatchOf batch;
+  (*batch.Add().mutable_bucket() = image_.bucket().record()).set_is_rehearsal(true);
+  Replay(batch);
+  EXPECT_THAT(Promote().obstacles(), Contains(HasSubstr("only rehearses a restore")));
+  EXPECT_FALSE(promoted_);
+  request_.set_force(true);
+  EXPECT_THAT(Promote().warnings(), Contains(HasSubstr("only rehearses a restore")));
+}
+
 TEST_F(MirrorPromotionTest, PromotesACompleteMirrorUnlessItOnlyValidates) {
   request_.set_validate_only(true);
   EXPECT_THAT(Promote().obstacles(), testing::IsEmpty());

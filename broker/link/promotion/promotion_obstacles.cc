@@ -263,6 +263,11 @@ std::string DescribeLostObjects(const MetadataImage& image, TopicId id) {
   const Topic* topic = image.FindTopicById(id);
   for (int32_t i = 0; topic != nullptr && i < std::ssize(topic->partitions); ++i) {
     const PartitionTier tier = PartitionTier::Of(image, *topic, PartitionIndex(i));
+    if (image.bucket().record().is_rehearsal() && tier.HasRecords())
+      return absl::StrCat(
+          "this cluster only rehearses a restore, so the old records of topic ", topic->name,
+          " are in the bucket of another cluster, which may delete them. While the source still "
+          "has the topic, copy it with a link into a new cluster");
     if (tier.is_incomplete && tier.HasRecords())
       return absl::StrCat(
           "the bucket lacks objects, so topic ", topic->name,

@@ -69,7 +69,8 @@ std::vector<std::string> DescribeUnclearOffsets(const std::string& name,
 // Returns a text if the group has read further at the source in a promoted topic; otherwise "".
 std::string DescribeOffsetLeftBehind(const std::string& name, const MirroredGroup& group);
 
-// Returns a text if the topic has records in a bucket that lacks objects; otherwise "".
+// Returns a text if the topic has records in a bucket that lacks objects, or that this cluster only
+// reads in a rehearsal; otherwise "".
 std::string DescribeLostObjects(const MetadataImage& image, TopicId id);
 
 // Returns a text that says which records a forced promotion of the topic may leave behind.

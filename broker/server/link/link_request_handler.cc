@@ -83,6 +83,8 @@ Future<absl::StatusOr<v1::CreateLinkResponse>> LinkRequestHandler::Create(
     link.add_topics_to_take_over(existing->id.ToBytes());
   }
   if (request.takes_over()) {
+    // The first check did not know the topics to take over.
+    CO_RETURN_IF_ERROR(CheckNewLink(caller_.image(), link));
     const auto& names = response.existing_topics();
     const absl::Status checked =
         co_await link::CheckAreOriginals(*source, {names.begin(), names.end()});

@@ -52,6 +52,12 @@ absl::Status CheckNewLink(const MetadataImage& image, const v1::LinkRecord& link
                      "the source is this cluster itself. Run the command against the cluster that "
                      "should get the copy");
   }
+  if (image.bucket().record().is_rehearsal() && !link.topics_to_take_over().empty()) {
+    return MakeError(v1::POLICY_VIOLATION,
+                     "a link cannot take over topics here, because this cluster only rehearses a "
+                     "restore. Their old records are in the bucket of another cluster, which may "
+                     "delete them. Create the link in a new cluster, without --take-over");
+  }
   RETURN_IF_ERROR(CheckBootstrap(link));
   return CheckLinkSettings(link.settings());
 }
