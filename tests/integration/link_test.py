@@ -103,6 +103,19 @@ class PlainLinkTest(LinkCase):
         self.refused(self.new, "(up to 2)", "link", "promote", "retries", "--accept-repeats", code=0)
         self.assertCountEqual(self.new.must(*work, 3).split(), ["record-17", "record-18", "record-19"])
 
+    def test_a_promotion_waits_for_the_dead_letters_of_rejected_jobs(self):
+        self.old.must("queue", "create", "fax", "--partitions", 1)
+        self.old.must("topic", "alter", "fax-dead", "--set", "max.message.bytes=1024")
+        write(self.old, "fax", 1, os.urandom(4000).hex())
+        self.old.must("consume", "fax", "--share-group", "fax", "--count", 1, "--exec", "exit 65")
+        self.new.must("link", "create", "fax", *origin(self.old), "--topics", "fax.*")
+        self.addCleanup(self.new.cli, "link", "delete", "fax", "--yes")
+        self.expect_copy(self.old, self.new, "fax", "fax")
+        self.refused(self.new, "dead letters that still wait", "link", "promote", "fax", "--timeout", 1, code=3)
+        self.old.must("topic", "alter", "fax-dead", "--set", "max.message.bytes=1000000")
+        self.new.must("link", "promote", "fax", "--quiet-seconds", 1, "--timeout", 60)
+        self.assertEqual(len(records(self.new, "fax-dead")), 1)
+
     def test_a_failover_repeats_the_work_whose_results_are_not_copied(self):
         self.old.must("topic", "create", "work-out", "--partitions", 1)
         self.link("work", "--partitions", 1)

@@ -47,6 +47,10 @@ DescribedSharePartition SharePartitionOf(const v1::SharePartitionDescription& in
   out.leader_epoch = in.leader_epoch();
   // If the leader has not answered, only the lag is unknown.
   if (!in.has_error()) out.lag = in.waiting() + in.locked() + in.delayed() + in.archiving();
+  // Kafka's protocol has no field for these records, but a link must not take them for waiting
+  // jobs. Kafka's clients ignore a message without an error code.
+  if (in.archiving() > 0)
+    out.error_message = "the lag includes records that wait for their dead letters";
   return out;
 }
 

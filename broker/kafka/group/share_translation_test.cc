@@ -47,6 +47,25 @@ TEST(ShareTranslationTest, OffsetsHaveALagOnlyIfTheLeaderHasAnswered) {
   EXPECT_EQ(numbers, (std::vector<int64_t>{-1, -1, 8, -1, 8, 5}));
 }
 
+TEST(ShareTranslationTest, AMessageSaysThatTheLagIncludesWaitingDeadLetters) {
+  v1::DescribeShareOffsetsResponse native;
+  for (const int archiving : {0, 3}) {
+    auto& partition = *native.add_partitions();
+    partition.set_topic("t");
+    partition.set_partition(native.partitions_size() - 1);
+    partition.set_start_offset(8);
+    partition.set_archiving(archiving);
+  }
+  DescribeShareGroupOffsetsRequest request;
+  request.groups.emplace_back().topics->push_back({"t", {0, 1}});
+  const auto response = ToKafka(request, 1, {native});
+  const auto& partitions = response.groups.at(0).topics.at(0).partitions;
+  EXPECT_FALSE(partitions.at(0).error_message.has_value());
+  EXPECT_TRUE(partitions.at(1).error_message.has_value());
+  EXPECT_EQ(partitions.at(1).error_code, ErrorCode::kNone);
+  EXPECT_EQ(partitions.at(1).lag, 3);
+}
+
 TEST(ShareTranslationTest, EachAlteredPartitionHasItsResult) {
   const AlterShareGroupOffsetsRequest request{"g", {{"t", {{0, 8}, {9, 7}}}}};
   EXPECT_EQ(ToNative(request, 0).offsets(1).offset(), 7);

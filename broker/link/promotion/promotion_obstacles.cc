@@ -184,8 +184,9 @@ void PromotionObstacles::CheckFinishedRecords(const std::string& name, const Mir
   if (must_wait)
     obstacles.push_back(
         absl::StrCat("a link copies only the start offsets of share group ", SourceText(name),
-                     ". Stop the producers, and let the workers finish all records at the source; "
-                     "or run 'conclave link promote --accept-repeats'"));
+                     ". Stop the producers, and let the workers finish all records at the source. "
+                     "'conclave queue describe' there shows dead letters that still wait. "
+                     "Or run 'conclave link promote --accept-repeats'"));
 }
 
 void PromotionObstacles::CheckQuietPartitions(const std::string& name, const MirroredGroup& group,

@@ -82,10 +82,14 @@ Future<absl::Status> ReadStartOffsets(SourceClient& source, std::string coordina
           SourceError(partition.error_code, "read the group's offsets", "Describe on its topics"));
       if (partition.error_code != kafka::ErrorCode::kNone) continue;
       CO_RETURN_IF_ERROR(CountOffsetBytes(topic.topic_name.size(), bytes));
+      // Conclave adds a message if the lag includes records that only wait for their dead letters.
+      // The number of unfinished records is then unknown.
+      const bool has_message = !partition.error_message.value_or("").empty();
+      const int64_t lag = has_message && partition.lag > 0 ? -1 : partition.lag;
       group.offsets[{topic.topic_name, partition.partition_index}] =
           partition.start_offset < 0
               ? SourceGroup::Commit{.metadata = "", .finished_after = 0, .is_unknown = true}
-              : SourceGroup::Commit{partition.start_offset, "", partition.lag};
+              : SourceGroup::Commit{partition.start_offset, "", lag};
     }
   }
   co_return absl::OkStatus();
