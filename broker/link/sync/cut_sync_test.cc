@@ -53,6 +53,12 @@ TEST_F(CutSyncTest, AnOperatorExcludesAPartitionWithoutTheSource) {
   EXPECT_EQ(sync_.Report().risks_size(), 1);
 }
 
+TEST_F(CutSyncTest, AnOffsetInAnExcludedPartitionStopsAtTheEndOfTheCopy) {
+  source_.values += "d";
+  clusters_.link.mutable_settings()->mutable_cut()->add_excluded("t-0");
+  EXPECT_EQ(CopyCommit(4), 3);
+}
+
 TEST_F(CutSyncTest, WorkAfterAResetWaitsForItsResultsToo) {
   EXPECT_EQ(CopyCommit(3), 3);
   source_.values += "d";
