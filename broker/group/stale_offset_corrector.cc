@@ -14,6 +14,7 @@
 #include "broker/group/truncations.h"
 #include "common/base/bytes/crc32c.h"
 #include "common/data/metadata/topic_name.h"
+#include "common/data/redrive/handled_offsets.h"
 
 namespace conclave::group {
 namespace {
@@ -62,12 +63,6 @@ void AddFirstOffsets(const TopicView& topics, const std::string& name, const Gro
   }
 }
 
-// Returns true if HandledOffsets has written the metadata, which then lists dead letters above the
-// offset that a redrive has sent back.
-bool HasRangesOfRedrive(const StoredOffset& stored) {
-  return stored.metadata.starts_with("redrive ");
-}
-
 }  // namespace
 
 bool StaleOffsetCorrector::FitIntoLog(const std::string& group, const PartitionId& id,
@@ -82,7 +77,7 @@ bool StaleOffsetCorrector::FitIntoLog(const std::string& group, const PartitionI
   // A consumer below the log start may jump to the end, and so skip all restored records. A redrive
   // never does that, and its ranges are valid only with their own offset and leader epoch.
   if (is_restored && stored.offset >= Offset(0) && stored.offset < restore->log_start &&
-      !HasRangesOfRedrive(stored)) {
+      !HasRedriveRanges(stored.offset, stored.metadata)) {
     stored.offset = restore->log_start;
     stored.leader_epoch = LeaderEpoch(-1);
   }

@@ -47,7 +47,7 @@ CORES = {
     "controller/balance": [r"controller/(balance|core)/.*\.h"],
     "broker/replication": [r"broker/replication/.*\.h"],
     "broker/coordinator": [r"broker/coordinator/.*\.h"],
-    "broker/group": [r"broker/(coordinator|group)/.*\.h", r"re2/re2\.h"],
+    "broker/group": [r"broker/(coordinator|group)/.*\.h", r"common/data/redrive/.*\.h", r"re2/re2\.h"],
     "broker/group/classic": [r"broker/group/.*\.h", r"common/data/kafka/.*\.h"],
     "broker/group/share": [r"broker/(group|share)/.*\.h"],
     "broker/share": [r"broker/share/.*\.h", r"broker/coordinator/types\.h"],

@@ -14,7 +14,6 @@ namespace conclave {
 namespace {
 
 // This first word tells the metadata of a redrive from that of other applications.
-// StaleOffsetCorrector also looks for it.
 constexpr char kMarker[] = "redrive";
 
 }  // namespace
@@ -64,6 +63,10 @@ int64_t HandledOffsets::CountLeft(Offset log_end) const {
   int64_t left = log_end - next_;
   for (const auto& [begin, end] : ranges_) left -= end - begin;
   return left;
+}
+
+bool HasRedriveRanges(Offset offset, const std::string& metadata) {
+  return HandledOffsets(offset, metadata).end() > offset;
 }
 
 std::string LimitRedriveRanges(Offset offset, const std::string& metadata, Offset log_end) {

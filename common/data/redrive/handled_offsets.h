@@ -33,6 +33,9 @@ class HandledOffsets {
   std::map<Offset, Offset> ranges_;
 };
 
+// Returns true if the metadata of the committed `offset` lists ranges that a redrive has handled.
+bool HasRedriveRanges(Offset offset, const std::string& metadata);
+
 // Returns the metadata of the committed `offset` for a log that ends at `log_end`. If the metadata
 // holds the ranges of a redrive, the result lacks their offsets from `log_end` on, because other
 // letters may get these offsets. Any other metadata stays as it is.
