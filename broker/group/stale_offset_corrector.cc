@@ -118,7 +118,7 @@ void StaleOffsetCorrector::Correct(const std::string& name, bool after_load, Now
   const TopicView& topics = runtime_.topics();
   std::vector<GroupRecord> records;
   const char* reason = nullptr;
-  // The value says whether the group's last member left while the topic was deleted.
+  // For each undeleted topic: whether the group's last member left while the topic was deleted.
   std::map<TopicId, bool> undeleted;
   for (auto [id, stored] : group->offsets) {
     const bool is_lowered =
@@ -132,13 +132,15 @@ void StaleOffsetCorrector::Correct(const std::string& name, bool after_load, Now
     const bool is_renamed = is_marked ? visible != nullptr : !visible && topics.IsDeleted(id.topic);
     if (is_renamed) stored.topic = is_marked ? visible->name : NameWhileDeleted(stored.topic);
     if (is_renamed && is_marked) undeleted[id.topic] = WasLeftDuringDeletion(*group, stored);
-    // This stores the time of a deletion. After an undelete, the retention time begins again.
+    // The offset gets the time at which its topic was deleted or undeleted. After an undelete, its
+    // retention time thus begins again.
     if (is_renamed) stored.committed_at = now.wall;
     if (is_lowered || is_renamed) records.push_back(RecordOfOffset(name, id, stored));
   }
   if (records.empty()) return;
   const auto used = members_.TopicsInUse(name);
-  // These records come first. If only a first batch is stored, the marks remain for a retry.
+  // The new offsets are written first. If a later batch fails, the old offsets still name a deleted
+  // topic, so the coordinator tries again.
   std::vector<GroupRecord> first_offsets;
   for (const auto& [topic, was_left] : undeleted) {
     const bool is_used = !used || used->contains(topic);

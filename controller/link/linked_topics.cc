@@ -59,7 +59,7 @@ void InheritFromDeletedTopic(const Topic& deleted, v1::NewTopic& copy) {
   const Partition& first = deleted.partitions.front();
   copy.set_replication_factor(static_cast<int32_t>(first.replicas.size() - first.removing.size()));
   for (const auto& [key, value] : deleted.own_configs) {
-    // No copy may have the setting that deletes its tier.
+    // A copy must not have the setting that deletes its records in the bucket.
     if (!IsFollowedSetting(key) && key != kRemoteDeleteOnDisable)
       (*copy.mutable_configs())[key] = value;
   }

@@ -157,7 +157,7 @@ void AddSecurityMethods(MethodRegistrar& methods, ControllerCore& core) {
 
 void AddSettingMethods(MethodRegistrar& methods, LeaderRole& leader) {
   ControllerCore& core = leader.core();
-  // Each survey sets this directly before its request is planned.
+  // The brokers' answers with the settings of their files. It has them only while `alter` runs.
   const auto files = std::make_shared<BrokerAnswers>();
   const auto read_files = [&leader, files](AnyMessage& request, std::function<void()> plan) {
     if (!MayChangeOffsetsRetention(*request.As<v1::AlterConfigsRequest>())) return plan();

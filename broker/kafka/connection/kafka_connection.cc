@@ -297,8 +297,9 @@ void KafkaConnection::StartRequest(Arrived request) {
     return stream_->Send(AnswerApiVersions(shared_.apis, state_, request.header, *request.reader));
   }
   RequestContext context = state_.access.client();
-  // A full limiter stops all connections, so it must not count a request that can wait because of
-  // its user. The user's own budget counts everything except records (ApiTable::Run()).
+  // While the shared memory is full, the broker reads no connection. So it must not count a request
+  // that can wait because of its user. The user's own budget counts everything except records
+  // (ApiTable::Run()).
   if (static_cast<ApiKey>(request.header.api_key) == ApiKey::kProduce)
     context.memory_share = shared_.memory.Share(request.bytes + kRequestOverheadBytes);
   Running& running = running_.emplace_back(state_, std::move(context), request, Now());

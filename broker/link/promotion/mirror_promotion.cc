@@ -290,7 +290,7 @@ Future<absl::Status> MirrorPromotion::Observe(Observation& observation) {
   observation.ends = co_await ReadSourceEnds(**source_, topics_);
   copies_ = co_await local_.DescribeCopies(link_.id());
   observation.topics = std::move(topics);
-  // Without usable offsets, the round leaves the groups at the consistent cut.
+  // This round gets no new offsets to store, so the groups stay at the consistent cut.
   const SourceGroups none;
   const OffsetRound round{observation.topics, copies_, observation.at_source, none, before_.groups};
   observation.groups = co_await StoreOffsets(Ends(), round);

@@ -139,7 +139,8 @@ Future<absl::Status> LinkMetadataSync::CopyAll(const LinkClusters& ends) {
   commits_.Observe(offsets_.groups(), executor_.clock().Now());
   const auto acls = co_await SyncAcls(ends, offsets_.groups());
   const auto settings = co_await SyncGroupSettings(ends, offsets_.groups());
-  // A step that has failed keeps its last omissions, because a forced promotion may follow.
+  // If a step fails, the link keeps its last list of what it does not copy. A forced promotion
+  // prints that list.
   if (topics.ok()) {
     omissions_.topics.clear();
     for (const auto& [name, why] : topics->topics)

@@ -41,7 +41,7 @@ void ReplicaOpener::SetLagTimeMax(Duration time) {
 }
 
 void ReplicaOpener::UpdateSegmentBudget() {
-  // A count visits every replica, so it does not run each time.
+  // Counting the segments visits every replica, so only every fifth update does it.
   constexpr uint64_t kUpdatesPerCount = 5;
   if (budget_updates_++ % kUpdatesPerCount == 0) {
     segment_count_ = 0;

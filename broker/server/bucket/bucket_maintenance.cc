@@ -103,7 +103,7 @@ Future<absl::Status> BucketMaintenance::LookForLostObjects(Duration interval) {
   const absl::Status found = co_await CheckAllObjectsExist(image_, *uncached_);
   searched_at_ = clock.Now();
   search_time_ = found.ok() ? searched_at_ - begin : Duration();
-  // Other errors show no loss. The uploads and the check of the claim report a failing store.
+  // Other errors do not mean that objects are lost. If the store fails, the uploads report that.
   if (ErrorCodeOf(found) != v1::POLICY_VIOLATION && !bucket::IsLostOrDamaged(found))
     co_return absl::OkStatus();
   LOG(WARNING) << "the bucket lacks objects: " << Describe(found);

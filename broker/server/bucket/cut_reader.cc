@@ -78,7 +78,7 @@ void LimitGroups(const v1::ListGroupPositionsResponse& positions, v1::BackupCut&
   }
   cut.set_omitted_groups(static_cast<int32_t>(sorted.size() - sizes.size()));
   if (cut.omitted_groups() > 0) {
-    // The last group belongs to the user with the most bytes.
+    // The last group in `sorted` belongs to the user whose groups need the most room.
     const std::string owner = OwnerOfGroup(positions, sorted.back());
     LOG_EVERY_T(WARNING, 60) << "the backup has no room for the offsets of " << cut.omitted_groups()
                              << " groups. The groups of "

@@ -72,7 +72,8 @@ class PendingLogins {
   // The connections that one address has opened in the current second.
   struct Recent {
     int connections = 0;
-    // They share this WorkAllowance::Pool, so a new connection brings an attacker little.
+    // These connections share one WorkAllowance::Pool, so an attacker cannot renew it by
+    // reconnecting.
     std::shared_ptr<std::atomic<int64_t>> work;
   };
   using Connections = std::map<std::string, Connection>;
