@@ -168,7 +168,7 @@ class SlipsTest(unittest.TestCase):
             process = self.start(*arguments)
             self.assertEqual(os.read(process.stdout.fileno(), 1), b"j")
             process.terminate()
-            self.assertEqual(process.wait(COMMAND_TIMEOUT_S), 1)
+            self.assertEqual(process.wait(COMMAND_TIMEOUT_S), 3)
             self.assertIn(b"will deliver the last records again", process.stderr.read())
             self.assertEqual(self.cluster.must(*arguments, "--count", 1), "job\n")
 

@@ -135,6 +135,11 @@ std::vector<uint64_t> SeedsOf(uint64_t batch) {
   }
   // It also has few followers that must copy a compacted log again.
   if (batch == 0) seeds.push_back(105);
+  // The second batch has few damaged journals, so it gets further seeds with that fault.
+  for (uint64_t i = 21; batch == 1 && i <= 50; ++i) {
+    const uint64_t seed = kBatches * kSeedsPerBatch + i;
+    if (SwarmOf(seed).Has({"damaged_journals"})) seeds.push_back(seed);
+  }
   return seeds;
 }
 
