@@ -374,7 +374,10 @@ class BucketTest(unittest.TestCase):
         [offsets] = old.json("topic", "describe", "__consumer_offsets")["topics"]
         old.close()
         shutil.rmtree(f"{self.directory}/topics/{offsets['topic_id']}")
-        new = self.start(restore=("--restore", "--yes", "--exclude-from-cut", "__consumer_offsets"))
+        new = self.enterContext(Cluster(controllers=1, brokers=1, needs_room=True,
+                                        options=("--bucket", "file://" + os.path.dirname(self.directory))))
+        new.must("bucket", "unset", "--allow-deletion")
+        new.must("bucket", "restore", self.url, "--yes", "--exclude-from-cut", "__consumer_offsets")
         self.check_restored(new)
         rest = new.must("consume", "t", "--share-group", "q", "--count", 60).split()
         self.assertEqual(sorted(taken + rest), values(0, 100))
@@ -437,17 +440,20 @@ class BucketTest(unittest.TestCase):
         cluster.kill_nodes()
         cluster.restart("--all")
         cluster.must("topic", "alter", "q-dead", "--set", "errors.deadletterqueue.group.enable=true")
+        # A shorter delay applies to waiting retries only in a partition that its leader has loaded.
+        cluster.must("produce", "q", stdin="first")
+        expect(accepted=51)
         cluster.must("config", "set", "--group", "q", "share.retry.backoff.ms=0", "share.retry.backoff.max.ms=1")
         wait_until(lambda: "offset 1 of q-0 waits" in cluster.must("queue", "describe", "q"), "the reason is shown")
         wait_until(lambda: "link pause" in cluster.must("queue", "describe", "q"), "the advice warns of links")
         cluster.must("produce", "q", stdin="new\nbad3")
-        expect(accepted=51, dead_letters=2, waiting=1, archiving=1)
+        expect(accepted=52, dead_letters=2, waiting=1, archiving=1)
         wait_until(lambda: "offset 2 of q-0 waits" in queue()["dead_letter_problem"], "the letter's reason is shown")
         worker.terminate()
         worker.wait()
         self.assertIn("--trust-copies", cluster.cli("queue", "redrive", "q", "--timeout", 5).stderr)
         cluster.must("queue", "redrive", "q", "--trust-copies", "--timeout", 5)
-        self.assertEqual(cluster.must("consume", "q", "--partition", 0, "--offset", 55, "--exit-at-end").split(),
+        self.assertEqual(cluster.must("consume", "q", "--partition", 0, "--offset", 56, "--exit-at-end").split(),
                          ["bad1", "bad3"])
         cluster.must("topic", "delete-records", "q", "--partition", 0, "--before", 3)
         expect(waiting=2, deleted_unread=1, read_problem="")
