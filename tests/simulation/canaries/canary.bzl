@@ -87,6 +87,24 @@ def tier_canary(name, source):
         deps = [name],
     )
 
+def read_canary(name, source, scenario):
+    """Tests that a scenario of the cluster simulation detects the bug in <name>.edit.
+
+    Use this for a bug that needs a sequence of faults which random seeds hardly ever produce.
+
+    Args:
+      name: the name of the edit.
+      source: the changed source file. It must be one of the `separate_srcs` of its library.
+      scenario: the name of a test in read_scenario_test.cc.
+    """
+    _faulty_library(name, source, [":log_canary_main", "//tests/simulation/cluster:read_scenarios"])
+    conclave_cc_test(
+        name = name + "_canary_test",
+        args = ["--gtest_filter=*." + scenario + "/*"],
+        tags = ["canary"],
+        deps = [name],
+    )
+
 def link_canary(name, source, caught_by, first_seed = 1):
     """Like canary(), for the simulation of two linked clusters."""
     canary(name, source, caught_by, first_seed, needs = ["link"])
