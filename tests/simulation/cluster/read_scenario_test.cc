@@ -210,6 +210,27 @@ TEST_P(CommittedReadScenario, R6ADeposedCoordinatorAloneInTheIsrReturnsNoCommitt
   EXPECT_GE(CommitAnywhere(3), 0);
 }
 
+// R6 for committed offsets: a move replaces a coordinator that is cut off, but still has its lease.
+TEST_P(CommittedReadScenario, R6ACoordinatorThatHasMissedItsMoveReturnsNoCommittedOffsets) {
+  ASSERT_EQ(cluster_.CreateTopic("t", 1, 3), "");
+  const int coordinator = CommitAnywhere(1);
+  ASSERT_GE(coordinator, 0);
+  v1::ReassignPartitionsRequest move;
+  move.set_topic("__consumer_offsets");
+  move.add_partitions(PartitionOfGroup(coordinator));
+  for (const int other : Others(coordinator)) move.add_brokers(other);
+  for (int node = 0; node < plane().nodes(); ++node) {
+    if (node == coordinator) continue;
+    plane().wire().CutBothWays(ControlPlane::NameOf(coordinator), ControlPlane::NameOf(node));
+  }
+  ASSERT_EQ(cluster_.Reassign(move), "");
+  ASSERT_GE(CommitAnywhere(2, coordinator), 0) << cluster_.violation();
+  const auto read = Committed(coordinator);
+  EXPECT_FALSE(read.ok()) << "it reads " << *read << " after 2 was committed";
+  plane().wire().HealAll();
+  ASSERT_TRUE(cluster_.RunUntil(kTimeout * 2, [&] { return cluster_.IsWhole("t"); }));
+}
+
 // The brokers keep no records in memory, so all followers and consumers need the files.
 class SlowReadScenario : public Scenario {
  protected:
