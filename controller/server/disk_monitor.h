@@ -24,7 +24,7 @@ class DiskMonitor {
  public:
   // With fewer free bytes, the disk counts as full. RocksDB may need this much for one new file.
   static constexpr uint64_t kMinFreeBytes = uint64_t{64} << 20;
-  // With fewer free inodes, the disk counts as full, too.
+  // The disk also counts as full if it has fewer free inodes than this number.
   static constexpr uint64_t kMinFreeInodes = 100;
   // If a write of the log has been running for this long, the disk counts as hanging.
   static constexpr Duration kMaxWriteTime = Duration::Seconds(5);

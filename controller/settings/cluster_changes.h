@@ -16,7 +16,8 @@ namespace conclave::controller {
 // The response lists all topics that can lose records. Without `allow_deletion`, such a change
 // returns POLICY_VIOLATION, whose message names no topic. Other errors: those of
 // ApplyAlterations(), INVALID_CONFIG for a setting in the wrong scope, and INVALID_REQUEST for an
-// unknown broker. `brokers` has the settings of the files; see MayChangeOffsetsRetention().
+// unknown broker. `brokers` has the settings from the configuration file of each broker; see
+// MayChangeOffsetsRetention().
 absl::StatusOr<Change<v1::AlterConfigsResponse>> AlterBrokerConfigs(
     const MetadataImage& image, const ReplicaReports& reports,
     const v1::AlterConfigsRequest& request, Now now, const BrokerAnswers& brokers = {});

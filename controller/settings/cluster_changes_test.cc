@@ -171,7 +171,7 @@ TEST_F(ClusterChangesTest, AShorterRetentionOfOffsetsNeedsAConsent) {
   CreateWithDefaults("__consumer_offsets", Requester::kCluster);
   const std::string key = "offsets.retention.minutes";
   for (const int broker : {1, 2}) SetRetentionInFile(broker, "1");
-  // The file of broker 3 is unknown at first.
+  // At first, the controller does not know the configuration file of broker 3.
   EXPECT_EQ(CodeOf({{"num.partitions", "2"}}), v1::NONE);
   EXPECT_EQ(CodeOf({{key, "30d"}}), v1::POLICY_VIOLATION);
   SetRetentionInFile(3, "525600");

@@ -48,7 +48,8 @@ class MarkerSender {
   void Enqueue(const std::string& endpoint, bool is_retry, size_t weight, Call call);
   void CallLeader(const std::vector<PartitionId>& partitions, const Finish& finish);
   void CallCoordinator(const std::string& group, const Finish& finish);
-  // Removes the partitions that have the marker now. Returns the others.
+  // Stops tracking the partitions in which `response` confirms the marker. Returns the partitions
+  // that need a retry.
   std::vector<PartitionId> RemoveWritten(const std::vector<PartitionId>& partitions,
                                          const absl::StatusOr<v1::WriteMarkersResponse>& response);
   // Returns the address of the partition's leader; empty if it has none.

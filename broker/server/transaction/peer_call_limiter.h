@@ -63,7 +63,7 @@ class PeerCallLimiter {
   void Release(Queues::iterator queue, size_t weight);
 
   Executor& executor_;
-  // Each of these queues has a running call, whose end starts the next ones.
+  // The queues that have a running call. When a call ends, the waiting calls of its queue start.
   Queues queues_;
   size_t running_weight_ = 0;
 };

@@ -13,7 +13,8 @@ namespace conclave {
 // because the parser must decode their contents. Not thread-safe.
 class FrameMeter {
  public:
-  // Takes the next bytes of the connection. Returns the cost of the frames that begin in them.
+  // Reads the next bytes that the client has sent. Returns the work units of the frames whose
+  // headers end in these bytes.
   int64_t Add(std::string_view bytes);
 
  private:
