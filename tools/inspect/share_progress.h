@@ -27,7 +27,7 @@ class ShareProgress {
   bool is_partial() const { return silent_ > 0; }
   // Returns the number of unfinished records; nullopt if it is known for no partition.
   std::optional<int64_t> lag() const;
-  // Returns lag(), or nullopt if it lacks a partition.
+  // Returns lag(), or nullopt if the lag of a partition is unknown.
   std::optional<int64_t> CompleteLag() const { return is_partial() ? std::nullopt : lag(); }
   // Returns why the lag is not exact; empty if it is.
   std::string Note() const;

@@ -53,7 +53,7 @@ class RangeReader {
   DataSession session_;
   std::map<client::TopicPartition, Bounds> bounds_;
   bool has_timed_out_ = false;
-  // True if the consumer stands at a record that it cannot read.
+  // True if the consumer cannot read the record at its position.
   bool is_stuck_ = false;
 };
 

@@ -18,7 +18,7 @@ constexpr Duration kStuckTimeWithLocks = Duration::Seconds(900);
 
 constexpr size_t kMaxFurtherNames = 50;
 
-// The findings of one kind. Only the first groups get a finding of their own.
+// The health findings for one kind of problem. Only the first few groups get their own finding.
 struct FindingsByGroup {
   std::map<std::string, v1::HealthFinding> detailed;
   std::set<std::string> further_groups;

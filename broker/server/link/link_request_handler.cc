@@ -83,7 +83,7 @@ Future<absl::StatusOr<v1::CreateLinkResponse>> LinkRequestHandler::Create(
     link.add_topics_to_take_over(existing->id.ToBytes());
   }
   if (request.takes_over()) {
-    // The first check did not know the topics to take over.
+    // The earlier check could not refuse a take-over, because the topics were not known yet.
     CO_RETURN_IF_ERROR(CheckNewLink(caller_.image(), link));
     const auto& names = response.existing_topics();
     const absl::Status checked =

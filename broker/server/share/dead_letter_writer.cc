@@ -56,7 +56,8 @@ absl::Status DeadLetterWriter::WriteNext(const Replica& source) {
   const bool lacked_target = std::exchange(lacks_target_, true);
   ASSIGN_OR_RETURN(const Topic* const target, FindTarget(source));
   lacks_target_ = false;
-  // A solved problem of the topic must not hide the reason for which letters still wait.
+  // Once the topic for dead letters works again, its old error must not hide why letters still
+  // wait.
   if (lacked_target) problem_.clear();
   const TopicConfig settings = ResolveTopicConfig(target->configs, /*replicas=*/1);
   const int64_t max_bytes = settings.max_message_bytes;

@@ -66,7 +66,8 @@ class EndMarks {
     Failures failed;
     absl::AnyInvocable<void()> done;
 
-    // Completes a partition. `search` is the answer for `until_ms`, if there is such a limit.
+    // Stores where the command stops in a partition. `search` is the answer for `until_ms`, if
+    // there is such a limit.
     void Add(const client::TopicPartition& partition, const Answer& latest,
              const std::optional<Answer>& search);
   };
