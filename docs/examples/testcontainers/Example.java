@@ -16,7 +16,7 @@ import org.testcontainers.utility.DockerImageName;
 
 public class Example {
   public static void main(String[] arguments) throws Exception {
-    var image = DockerImageName.parse("conclave:0.4.0").asCompatibleSubstituteFor("apache/kafka");
+    var image = DockerImageName.parse("conclave:1.0.0-rc1").asCompatibleSubstituteFor("apache/kafka");
     try (var kafka = new KafkaContainer(image)) {
       kafka.start();
       produce(kafka.getBootstrapServers());

@@ -2,7 +2,7 @@
 name: conclave
 
 x-container: &container
-  image: conclave:0.4.0
+  image: conclave:1.0.0-rc1
   pull_policy: never
   read_only: true
   cap_drop: [ALL]
