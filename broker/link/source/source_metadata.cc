@@ -26,7 +26,12 @@ absl::StatusOr<SourceMetadata> SourceMetadata::From(const kafka::MetadataRespons
   for (const auto& described : response.topics) {
     if (!CheckTopicName(described.name.value_or("")).ok())
       return InvalidAnswer("a topic has an invalid name");
-    if (described.partitions.empty()) continue;
+    if (described.partitions.empty()) {
+      // A broker that is cut off from its cluster gives this answer for topics that exist.
+      if (described.error_code == kafka::ErrorCode::kLeaderNotAvailable)
+        return SourceError(described.error_code, "describe all topics", "Describe");
+      continue;
+    }
     SourceTopic topic{described.topic_id, {}, described.partitions[0].replica_nodes.size()};
     topic.partitions.resize(described.partitions.size());
     for (const auto& partition : described.partitions) {

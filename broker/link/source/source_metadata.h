@@ -43,7 +43,8 @@ struct SourceTopic {
 // The brokers and the topics of a source, as one of its brokers has reported them.
 struct SourceMetadata {
   // Converts a Metadata response. Returns CORRUPT_MESSAGE if the response contradicts itself or has
-  // invalid names.
+  // invalid names. Returns NOT_READY if the broker cannot describe a topic, so that the caller asks
+  // another broker instead of taking the topic for deleted.
   static absl::StatusOr<SourceMetadata> From(const kafka::MetadataResponse& response);
 
   // Adds the topics and partitions of another broker's view, and prefers greater leader epochs.

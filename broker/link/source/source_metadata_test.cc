@@ -28,6 +28,15 @@ TEST(SourceMetadataTest, TheNewestLeaderWins) {
             v1::UNKNOWN_TOPIC_ID);
 }
 
+TEST(SourceMetadataTest, ATopicThatTheBrokerCannotDescribeDoesNotCountAsDeleted) {
+  auto response = MetadataWithLeader(1, 0);
+  response.topics[0].partitions.clear();
+  response.topics[0].error_code = kafka::ErrorCode::kLeaderNotAvailable;
+  EXPECT_EQ(ErrorCodeOf(SourceMetadata::From(response).status()), v1::NOT_READY);
+  response.topics[0].error_code = kafka::ErrorCode::kUnknownTopicOrPartition;
+  EXPECT_THAT(SourceMetadata::From(response).value().topics, testing::IsEmpty());
+}
+
 TEST(SourceMetadataTest, RefusesInvalidNamesAndNumbers) {
   auto response = MetadataWithLeader(1, 0);
   response.topics[0].partitions[0].partition_index = -1;
