@@ -86,18 +86,18 @@ void Model::ApplySettings(const MetadataImage& image) {
 void Model::AllowDeletionOfWhatNoDiskHas() {
   std::erase_if(leaving_, [this](const auto& each) {
     return world_.image().FindPartition(each.first) == nullptr ||
-           world_.now() - each.second > Duration::Seconds(3);
+           world_.now() - each.second.in_sync_since > Duration::Seconds(3);
   });
-  for (auto& [id, in_sync_since] : leaving_) {
+  for (auto& [id, leaving] : leaving_) {
     const Partition& partition = *world_.image().FindPartition(id);
     int64_t first_on_disks = INT64_MAX;
     for (const PartitionReplica& member : partition.replicas) {
-      const int node = member.broker.value();
-      const broker::Replica* replica =
-          world_.plane().IsServing(node) ? world_.plane().FindReplica(node, id) : nullptr;
-      if (replica == nullptr || !partition.InIsr(member.broker)) in_sync_since = world_.now();
-      first_on_disks =
-          std::min(first_on_disks, replica == nullptr ? 0 : replica->log().log_start().value());
+      const broker::Replica* replica = FindServing(member.broker, id);
+      if (replica == nullptr || !partition.InIsr(member.broker))
+        leaving.in_sync_since = world_.now();
+      int64_t& log_start = leaving.log_starts[member.broker];
+      if (replica != nullptr) log_start = replica->log().log_start().value();
+      first_on_disks = std::min(first_on_disks, log_start);
     }
     Of(id).AllowDeletionBelow(first_on_disks);
   }
@@ -136,9 +136,23 @@ void Model::OnTopicChange(const MetadataImage& before, const Topic& old, const T
       if (rules.elects_uncleanly || old_rules.elects_uncleanly) AllowLoss(id);
     }
     if (!is_allowed) continue;
-    if (rules.leaves_bucket && !old_rules.leaves_bucket) leaving_[id] = world_.now();
-    if (!image.bucket().is_set()) Of(id).AllowDeletionBelow(before.bucket().PointerOf(id).end());
+    if (rules.leaves_bucket && !old_rules.leaves_bucket) leaving_[id].in_sync_since = world_.now();
+    if (!image.bucket().is_set()) GiveUpUploaded(id, before.bucket().PointerOf(id).end());
   }
+}
+
+void Model::GiveUpUploaded(const PartitionId& id, int64_t uploaded_end) {
+  Of(id).AllowDeletionBelow(uploaded_end);
+  // A leader that has not loaded its log from the bucket yet uses the offsets again.
+  const broker::Replica* leader = FindServing(world_.image().FindPartition(id)->leader, id);
+  if (leader == nullptr || leader->reader().end().value() < uploaded_end)
+    Of(id).AllowLoss(uploaded_end);
+}
+
+const broker::Replica* Model::FindServing(BrokerId broker, const PartitionId& id) const {
+  return broker != kNoBroker && world_.plane().IsServing(broker.value())
+             ? world_.plane().FindReplica(broker.value(), id)
+             : nullptr;
 }
 
 void Model::FollowLink(const MetadataImage& before, const Topic& topic) {

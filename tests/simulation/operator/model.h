@@ -60,6 +60,15 @@ class Model {
   const std::set<int64_t>& dead_letters() const { return dead_letters_; }
 
  private:
+  // A partition in which remote.log.delete.on.disable is about to take effect.
+  struct Leaving {
+    // The time since which all replicas have been in sync.
+    MonotonicTime in_sync_since;
+    // Where the log of each replica started when its broker last ran; 0 if it has not run since the
+    // change. The leader also remembers the report of a broker that has stopped.
+    std::map<BrokerId, int64_t> log_starts;
+  };
+
   void Tick();
   void OnChange(const MetadataImage& before);
   void OnTopicChange(const MetadataImage& before, const Topic& old, const Topic& topic);
@@ -67,7 +76,11 @@ class Model {
   void FollowLink(const MetadataImage& before, const Topic& topic);
   void ApplySettings(const MetadataImage& image);
   void AllowDeletionOfWhatNoDiskHas();
+  // Call this when the operator has unset the bucket.
+  void GiveUpUploaded(const PartitionId& id, int64_t uploaded_end);
   void AllowLoss(const PartitionId& id);
+  // Returns the replica on a broker; nullptr if the broker does not serve, or lacks the replica.
+  const broker::Replica* FindServing(BrokerId broker, const PartitionId& id) const;
   std::optional<PartitionId> Find(const std::string& topic, int partition) const;
 
   World& world_;
@@ -80,9 +93,7 @@ class Model {
   // The partitions that had a replica outside the ISR when the quorum was lost. That replica may
   // have no log yet, and the recovered quorum cannot know that it was never in sync.
   std::set<PartitionId> incomplete_at_recovery_;
-  // The partitions in which remote.log.delete.on.disable is about to take effect, each with the
-  // time since which all its replicas have been in sync.
-  std::map<PartitionId, MonotonicTime> leaving_;
+  std::map<PartitionId, Leaving> leaving_;
   // True while a request with `allow_deletion` runs. Without an answer, it may take effect until
   // `deletion_allowed_until_`.
   bool is_deletion_allowed_ = false;

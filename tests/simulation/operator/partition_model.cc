@@ -25,8 +25,10 @@ void PartitionModel::AllowDeletionBelow(int64_t offset) {
     record.may_be_deleted |= record.offset.value_or(0) < offset;
 }
 
-void PartitionModel::AllowLoss() {
-  for (auto& [number, record] : records_) record.may_be_lost = record.was_ever_at_risk = true;
+void PartitionModel::AllowLoss(int64_t offset) {
+  for (auto& [number, record] : records_) {
+    if (record.offset.value_or(0) < offset) record.may_be_lost = record.was_ever_at_risk = true;
+  }
 }
 
 void PartitionModel::PowerWasLost() {

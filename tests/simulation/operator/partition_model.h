@@ -47,8 +47,9 @@ class PartitionModel {
   // Allows what retention and compaction can delete until `now`.
   void Apply(const TopicRules& rules, MonotonicTime now);
   void AllowDeletionBelow(int64_t offset);
-  // Allows the loss of all present records, until a consumer has seen them again.
-  void AllowLoss();
+  // Allows the loss of the present records below `offset`, until a consumer has seen them again.
+  // Unlike after a deletion, new records may get their offsets.
+  void AllowLoss(int64_t offset = INT64_MAX);
   // Allows the loss of all records if some may have been acknowledged without a sync.
   void PowerWasLost();
   // Allows a group to skip the present records below `offset`.
