@@ -125,7 +125,7 @@ void LinkOperator::MoveGroup(const std::string& group) {
   copy_.coverage().Count("groups moved early");
 }
 
-void LinkOperator::Promote(bool force) {
+bool LinkOperator::Promote(bool force) {
   copy_.plane().WriteTrace(force ? "force the promotion" : "promote");
   auto request = ForLink<v1::PromoteLinkRequest>();
   request.set_force(force);
@@ -143,6 +143,7 @@ void LinkOperator::Promote(bool force) {
     return obstacles;
   });
   copy_.coverage().Count(request.force() ? "forced promotions" : "clean promotions");
+  return !request.force();
 }
 
 void LinkOperator::Verify() {

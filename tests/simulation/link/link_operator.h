@@ -43,8 +43,9 @@ class LinkOperator {
   void AwaitCaughtUp();
   // The group must have stopped at the source.
   void MoveGroup(const std::string& group);
-  // Without `force`, all clients must have stopped at the source.
-  void Promote(bool force);
+  // Without `force`, all clients must have stopped at the source. The operator then forces the
+  // promotion only if waiting cannot help. Returns true if it was not forced.
+  bool Promote(bool force);
   // Lets the brokers compare all partitions.
   void Verify();
   // Checks that the group has the same offsets in both clusters.

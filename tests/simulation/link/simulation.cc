@@ -225,8 +225,7 @@ class RoundTrip {
       RunUpTo(8);
       clients_->Stop();
       link.SetPaused(false);
-      link.Promote(force);
-      link.CheckOffsets(kLateGroup);
+      if (link.Promote(force)) link.CheckOffsets(kLateGroup);
     }
     StartClients(west_);
     clients_->AwaitProgress();
@@ -256,8 +255,10 @@ class RoundTrip {
   }
 
   void ReturnToEast() {
-    sites_.to_east().Promote(/*force=*/false);
-    for (const char* group : {kEarlyGroup, kLateGroup}) sites_.to_east().CheckOffsets(group);
+    // After a forced promotion, the groups are at the consistent cut instead.
+    if (sites_.to_east().Promote(/*force=*/false)) {
+      for (const char* group : {kEarlyGroup, kLateGroup}) sites_.to_east().CheckOffsets(group);
+    }
     StartClients(east_);
     BeginFaults(0.2, 8);
     clients_->AwaitProgress();

@@ -100,7 +100,8 @@ def _promote_100_partitions(session, source, copy, _):
         "partitions": [{"partition_index": it, "committed_offset": 5} for it in range(100)]}])
     link = Link(session, source, copy, topic)
     begun = time.monotonic()
-    link.run("promote")
+    # The group has committed without members. By default, the promotion would watch it for 15 s.
+    link.run("promote", "--quiet-seconds", "1")
     seconds = time.monotonic() - begun
     _write_numbers(copy, topic, [10])
     expect_equal(topics.committed(copy, topic, topic), dict.fromkeys(range(100), 5), "the offsets")
