@@ -324,6 +324,7 @@ std::string Cluster::DescribeReplicas(const std::string& topic, int partition) {
             ToString(replica->high_watermark());
     if (replica->damage()) text += ", damaged";
   }
+  if (state->leader == kNoBroker) text += "; " + state->note;
   return text;
 }
 
@@ -350,10 +351,13 @@ bool Cluster::RotAtLeader(const std::string& topic, int partition) {
   // Damages a byte after the header of the first batch, which only the checksum detects.
   const uint64_t byte = kBatchHeaderBytes + random_.Below(8);
   if (!path || disk.DurableSize(*path) <= byte) return false;
+  // After an empty batch, the byte would belong to the next one, which ReadRotten() does not read.
+  const auto bytes = ReadWholeFile(disk, *path, UINT32_MAX);
+  if (bytes.ok() && ParseBatchHeader(*bytes).count == 0) return false;
   Rotten rotten{node, id, plane_.DiskWith(node, replica), *path, ""};
   const auto& configs = plane_.ImageOf(node).FindTopicIncludingDeleted(id.topic)->configs;
   if (configs.contains("min.insync.replicas") && configs.at("min.insync.replicas") == "1")
-    rotten.copy = ReadWholeFile(disk, *path, UINT32_MAX).value_or("");
+    rotten.copy = bytes.value_or("");
   const bool is_unreadable = random_.Chance(0.5);
   plane_.WriteTrace("a byte of " + *path + " of " + ControlPlane::NameOf(node) +
                     (is_unreadable ? " cannot be read any more" : " is changed"));
