@@ -37,6 +37,7 @@ class Client:
             if options["input"]:
                 # This ends a hang in send_offsets_to_transaction(); see the judge client-faults.
                 transactions["connections.max.idle.ms"] = 20000
+                transactions["enable.sparse.connections"] = False
             self._producer = Producer({**common, **transactions, "enable.idempotence": True,
                                        "compression.type": options["compression"]})
             if transactions:

@@ -7,8 +7,9 @@ from confluent_kafka import Consumer, Producer, TopicPartition
 
 bootstrap, topic, transactional_id, max_idle = sys.argv[1:]
 consumer = Consumer({"group.id": topic})
+# When an idle connection closes, the producer needs another open one to ask for the new coordinator.
 producer = Producer({"bootstrap.servers": bootstrap, "transactional.id": transactional_id,
-                     "connections.max.idle.ms": max_idle})
+                     "connections.max.idle.ms": max_idle, "enable.sparse.connections": False})
 producer.init_transactions(120)
 for offset, line in enumerate(sys.stdin):
     producer.list_topics(timeout=30)
