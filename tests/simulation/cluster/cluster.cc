@@ -351,10 +351,11 @@ bool Cluster::RotAtLeader(const std::string& topic, int partition) {
   // Damages a byte after the header of the first batch, which only the checksum detects.
   const uint64_t byte = kBatchHeaderBytes + random_.Below(8);
   if (!path || disk.DurableSize(*path) <= byte) return false;
-  // After an empty batch, the byte would belong to the next one, which ReadRotten() does not read.
-  const auto bytes = ReadWholeFile(disk, *path, UINT32_MAX);
-  if (bytes.ok() && ParseBatchHeader(*bytes).count == 0) return false;
   Rotten rotten{node, id, plane_.DiskWith(node, replica), *path, ""};
+  const auto bytes = ReadWholeFile(disk, *path, UINT32_MAX);
+  // If the first batch is empty, the byte belongs to the second one.
+  if (bytes.ok() && ParseBatchHeader(*bytes).count == 0)
+    rotten.offset = ParseBatchHeader(*bytes).next_offset();
   const auto& configs = plane_.ImageOf(node).FindTopicIncludingDeleted(id.topic)->configs;
   if (configs.contains("min.insync.replicas") && configs.at("min.insync.replicas") == "1")
     rotten.copy = bytes.value_or("");
@@ -418,7 +419,7 @@ void Cluster::ReadRotten() {
     if (!plane_.IsUp(rotten.node)) return false;
     const broker::Replica* replica = plane_.FindReplica(rotten.node, rotten.id);
     if (replica == nullptr) return false;
-    const Offset start = replica->log().log_start();
+    const Offset start = std::max(replica->log().log_start(), rotten.offset);
     return broker::ReadNow(*replica, start, 1, replica->log().log_end()).ok();
   });
 }

@@ -173,6 +173,8 @@ class Cluster {
     std::string path;
     // The segment before the damage. It is kept only with min.insync.replicas=1.
     std::string copy;
+    // A read from this offset, or from a higher log start, meets the damage if it is still there.
+    Offset offset = {};
   };
 
   Random random_;
