@@ -63,7 +63,7 @@ class Soak:
     def run(self):
         """Returns at the end, or at the first failure."""
         work = self.spawn(self._work)
-        while work.is_alive() and (self._options.keep_going or not self.journal.failures):
+        while work.is_alive() and (self._options.keep_going or not self._has_decisive_failure()):
             work.join(2)
             self.progress.check()
             for node in self.nodes():
@@ -72,6 +72,10 @@ class Soak:
         self.growth.check()
         if not self.journal.failures:
             check_completeness(self.journal, self.seconds, self._options.workloads, self._options.faults)
+
+    def _has_decisive_failure(self):
+        """A client may fail because of the planted bug before the soak has found the lost record."""
+        return any(kind == "lost record" or not self._options.plant_bug for _, kind, _ in self.journal.failures)
 
     def nodes(self):
         return [node for cluster in self.clusters for node in cluster.nodes()]
