@@ -8,9 +8,10 @@ from cluster_base import output_of
 
 
 def malloc_options(directory):
-    """Returns the value of MALLOC_CONF with which a process samples one allocation in 8 KiB, and writes
-    a profile into `directory` whenever it has allocated another 16 MiB."""
-    return f"prof:true,lg_prof_sample:13,lg_prof_interval:24,prof_prefix:{directory}/heap"
+    """Returns the value of MALLOC_CONF with which a process samples one allocation in 2 KiB, and writes
+    a profile into `directory` whenever it has allocated another 16 MiB. With fewer samples, the error of
+    an estimate would come close to the growth that counts as a leak."""
+    return f"prof:true,lg_prof_sample:11,lg_prof_interval:24,prof_prefix:{directory}/heap"
 
 
 def profiles_of(directory, pid):
