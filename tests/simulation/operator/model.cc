@@ -48,7 +48,16 @@ Model::Model(World& world) : world_(world) {
 
 void Model::Tick() {
   Update();
+  NoteLogs();
   world_.scheduler().After(kTick, [this] { Tick(); });
+}
+
+void Model::NoteLogs() {
+  for (const int broker : world_.site().RunningBrokers()) {
+    for (const PartitionId& id : world_.image().PartitionsOn(BrokerId(broker))) {
+      if (FindServing(BrokerId(broker), id) != nullptr) has_had_log_.insert(id);
+    }
+  }
 }
 
 void Model::Update() {
@@ -241,17 +250,19 @@ void Model::ClusterWasLost(bool is_flushed) {
 }
 
 void Model::QuorumWasLost() {
+  NoteLogs();
   for (const auto& [topic_id, topic] : world_.image().topics_including_deleted()) {
     for (const PartitionId& id : PartitionsOf(*topic)) {
       const Partition& partition = *world_.image().FindPartition(id);
       if (partition.isr.size() < partition.replicas.size()) incomplete_at_recovery_.insert(id);
+      if (!has_had_log_.contains(id)) without_log_at_recovery_.insert(id);
     }
   }
 }
 
 bool Model::MayNeedUncleanElection(const PartitionId& id) const {
   const Partition* partition = world_.image().FindPartition(id);
-  return lost_disks_.contains(id) ||
+  return lost_disks_.contains(id) || without_log_at_recovery_.contains(id) ||
          (partition != nullptr && incomplete_at_recovery_.contains(id) &&
           absl::StrContains(partition->note, "are lost or damaged"));
 }

@@ -70,6 +70,7 @@ class Model {
   };
 
   void Tick();
+  void NoteLogs();
   void OnChange(const MetadataImage& before);
   void OnTopicChange(const MetadataImage& before, const Topic& old, const Topic& topic);
   void CheckPurge(const Topic& topic);
@@ -93,6 +94,10 @@ class Model {
   // The partitions that had a replica outside the ISR when the quorum was lost. That replica may
   // have no log yet, and the recovered quorum cannot know that it was never in sync.
   std::set<PartitionId> incomplete_at_recovery_;
+  std::set<PartitionId> has_had_log_;
+  // The partitions whose brokers had been down from their creation until the quorum was lost. The
+  // recovered quorum cannot know that their logs have never existed.
+  std::set<PartitionId> without_log_at_recovery_;
   std::map<PartitionId, Leaving> leaving_;
   // True while a request with `allow_deletion` runs. Without an answer, it may take effect until
   // `deletion_allowed_until_`.
