@@ -8,6 +8,7 @@
 #include "common/base/error/status_macros.h"
 #include "common/data/config/topic_config.h"
 #include "common/data/config/topic_defaults.h"
+#include "common/data/metadata/partition_tier.h"
 
 namespace conclave::controller {
 namespace {
@@ -79,6 +80,10 @@ absl::Status CheckReassignment(const MetadataImage& image, const PartitionId& id
     return Violation(id, "the future replica is in a directory that its broker does not have");
   }
   if (!partition.IsReassigned() || partition.leader == kNoBroker || partition.HasSyncQuorum())
+    return absl::OkStatus();
+  // A move waits while the bucket lacks objects, because a log that leaves may have the last copy.
+  if (image.bucket().record().is_incomplete() &&
+      PartitionTier::Of(image, *image.FindTopicIncludingDeleted(id.topic), id.index).HasRecords())
     return absl::OkStatus();
   bool could_lead = false;
   for (const PartitionReplica& replica : partition.replicas) {
