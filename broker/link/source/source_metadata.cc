@@ -27,7 +27,8 @@ absl::StatusOr<SourceMetadata> SourceMetadata::From(const kafka::MetadataRespons
     if (!CheckTopicName(described.name.value_or("")).ok())
       return InvalidAnswer("a topic has an invalid name");
     if (described.partitions.empty()) {
-      // A broker that is cut off from its cluster gives this answer for topics that exist.
+      // A broker that is cut off from its cluster answers LEADER_NOT_AVAILABLE, without partitions,
+      // for topics that exist.
       if (described.error_code == kafka::ErrorCode::kLeaderNotAvailable)
         return SourceError(described.error_code, "describe all topics", "Describe");
       continue;

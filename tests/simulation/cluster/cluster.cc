@@ -353,7 +353,7 @@ bool Cluster::RotAtLeader(const std::string& topic, int partition) {
   if (!path || disk.DurableSize(*path) <= byte) return false;
   Rotten rotten{node, id, plane_.DiskWith(node, replica), *path, ""};
   const auto bytes = ReadWholeFile(disk, *path, UINT32_MAX);
-  // If the first batch is empty, the byte belongs to the second one.
+  // If the first batch has no records, the damaged byte is in the second batch.
   if (bytes.ok() && ParseBatchHeader(*bytes).count == 0)
     rotten.offset = ParseBatchHeader(*bytes).next_offset();
   const auto& configs = plane_.ImageOf(node).FindTopicIncludingDeleted(id.topic)->configs;

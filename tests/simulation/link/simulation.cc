@@ -255,7 +255,8 @@ class RoundTrip {
   }
 
   void ReturnToEast() {
-    // After a forced promotion, the groups are at the consistent cut instead.
+    // The offsets must equal those of the source only after a planned promotion. A forced one
+    // starts the groups at older offsets, so that they skip no work.
     if (sites_.to_east().Promote(/*force=*/false)) {
       for (const char* group : {kEarlyGroup, kLateGroup}) sites_.to_east().CheckOffsets(group);
     }

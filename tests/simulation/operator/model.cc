@@ -152,7 +152,8 @@ void Model::OnTopicChange(const MetadataImage& before, const Topic& old, const T
 
 void Model::GiveUpUploaded(const PartitionId& id, int64_t uploaded_end) {
   Of(id).AllowDeletionBelow(uploaded_end);
-  // A leader that has not loaded its log from the bucket yet uses the offsets again.
+  // If the leader has not loaded its log from the bucket yet, new records get the offsets of the
+  // uploaded ones.
   const broker::Replica* leader = FindServing(world_.image().FindPartition(id)->leader, id);
   if (leader == nullptr || leader->reader().end().value() < uploaded_end)
     Of(id).AllowLoss(uploaded_end);

@@ -64,8 +64,8 @@ class Model {
   struct Leaving {
     // The time since which all replicas have been in sync.
     MonotonicTime in_sync_since;
-    // Where the log of each replica started when its broker last ran; 0 if it has not run since the
-    // change. The leader also remembers the report of a broker that has stopped.
+    // The last log start offset that the model has seen for each replica since the setting has
+    // changed; 0 if it has seen none. Like the leader, it keeps the value of a stopped broker.
     std::map<BrokerId, int64_t> log_starts;
   };
 
@@ -80,7 +80,7 @@ class Model {
   // Call this when the operator has unset the bucket.
   void GiveUpUploaded(const PartitionId& id, int64_t uploaded_end);
   void AllowLoss(const PartitionId& id);
-  // Returns the replica on a broker; nullptr if the broker does not serve, or lacks the replica.
+  // Returns a broker's replica; nullptr if the broker is not active, or has no such replica.
   const broker::Replica* FindServing(BrokerId broker, const PartitionId& id) const;
   std::optional<PartitionId> Find(const std::string& topic, int partition) const;
 
