@@ -17,6 +17,7 @@ import h2.events
 import hpack
 
 import test_main
+from conclave_cluster import current_grpc_prefix
 from tls_cluster import TlsCluster
 from waiting import wait_until
 
@@ -118,7 +119,8 @@ class StrangersTest(unittest.TestCase):
         print(f"{name}: {added:.0f} MiB added to {before:.0f} MiB")
         self.assertLess(added, LIMIT_MIB, name)
 
-    def assert_is_cut_off(self, connection, first, pieces):
+    def is_cut_off(self, connection, first, pieces):
+        """Sends the bytes. Returns false if the broker has accepted all of them."""
         # If the broker closes a connection while its window is zero, Linux sends no reset. So the
         # test does not block in a write, and also watches for the end of the input.
         connection.setblocking(False)
@@ -132,10 +134,19 @@ class StrangersTest(unittest.TestCase):
                     ready = events.poll(30_000)
                     self.assertTrue(ready, "the broker has neither read the bytes nor closed the connection")
                     if ready[0][1] & select.POLLRDHUP:
-                        return
+                        return True
                 except OSError:
-                    return
-        self.fail("the broker has accepted all bytes")
+                    return True
+        return False
+
+    def assert_is_cut_off(self, connection, first, pieces):
+        self.assertTrue(self.is_cut_off(connection, first, pieces), "the broker has accepted all bytes")
+
+    def send_large_header(self, connection, first, pieces):
+        # A current gRPC keeps reading such a header. The broker counts the bytes of strangers only every
+        # 100 ms, and a fast machine sends 100 MB sooner. The limit for the memory still applies.
+        send = self.is_cut_off if current_grpc_prefix() else self.assert_is_cut_off
+        send(connection, first, pieces)
 
     def test_a_token_of_16_kib_arrives(self):
         # This character has a long Huffman code, so the header needs a CONTINUATION frame.
@@ -146,14 +157,14 @@ class StrangersTest(unittest.TestCase):
         first = frame(HEADERS, 0, 1, encoded(request(HEALTH)) + b"\x00\x01x" + length)
         for acknowledges in (True, False):
             with self.attack("a header of 100 MB"):
-                self.assert_is_cut_off(self.http2(acknowledges), first,
+                self.send_large_header(self.http2(acknowledges), first,
                                        repeated(frame(CONTINUATION, 0, 1, b"x" * 16384), 10**8))
 
     def test_a_header_of_100_mb_on_a_stream_that_grpc_ignores(self):
         # A client must not use even ids. gRPC joins such frames, although each ends its headers.
         first = frame(HEADERS, END_HEADERS, 2, b"\x00\x01x" + hpack.hpack.encode_integer(10**8, 7))
         with self.attack("an ignored header of 100 MB"):
-            self.assert_is_cut_off(self.http2(), first,
+            self.send_large_header(self.http2(), first,
                                    repeated(frame(HEADERS, END_HEADERS, 2, b"x" * 16384), 10**8))
 
     def test_endless_continuation_frames(self):
@@ -182,6 +193,7 @@ class StrangersTest(unittest.TestCase):
         with open(f"/proc/{self.broker.process.pid}/stat", encoding="utf-8") as stat:
             return sum(map(int, stat.read().rpartition(")")[2].split()[11:13])) / os.sysconf("SC_CLK_TCK")
 
+    @unittest.skipIf(current_grpc_prefix(), "only the build with gRPC 1.51 counts frames; see docs/decisions/0084")
     def test_floods_of_small_frames_cost_little_time(self):
         # HTTP/2 requires a server to ignore frames of an unknown type, such as 99.
         for name, piece in (("pings", frame(PING, 0, 0, bytes(8))), ("settings", frame(SETTINGS, 0, 0)),

@@ -18,8 +18,12 @@ class _Recorder(unittest.TextTestResult):
         super().startTest(test)
 
     def stopTest(self, test):
-        failed = any(test is t for t, _ in self.failures + self.errors)
-        self.cases.append((test.id(), time.monotonic() - self._began, failed))
+        outcome = ""
+        if any(test is t for t, _ in self.failures + self.errors):
+            outcome = '<failure message="see the log"/>'
+        elif any(test is t for t, _ in self.skipped):
+            outcome = "<skipped/>"
+        self.cases.append((test.id(), time.monotonic() - self._began, outcome))
         super().stopTest(test)
 
 
@@ -45,10 +49,7 @@ def main(module_name):
     if path:
         with open(path, "w", encoding="utf-8") as file:
             file.write('<?xml version="1.0"?>\n<testsuites><testsuite name="integration">\n')
-            for name, seconds, failed in result.cases:
-                file.write(f'<testcase name={quoteattr(name)} time="{seconds:.3f}">')
-                if failed:
-                    file.write('<failure message="see the log"/>')
-                file.write("</testcase>\n")
+            for name, seconds, outcome in result.cases:
+                file.write(f'<testcase name={quoteattr(name)} time="{seconds:.3f}">{outcome}</testcase>\n')
             file.write("</testsuite></testsuites>\n")
     sys.exit(0 if result.wasSuccessful() and result.cases else 1)
