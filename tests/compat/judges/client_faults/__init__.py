@@ -95,6 +95,17 @@ def kafka_go_cannot_share_a_group(session, cluster):
             wait_until(lambda: "Malformed consumer protocol subscription" in log.read_text(), f"Java fails; see {log}")
 
 
+def kafka_python_misses_a_subscription_during_its_bootstrap(session, cluster):
+    """It takes the first metadata response as the answer for its new topic, and asks again only after
+    five minutes. A consumer without `api_version` waits for that response in its constructor."""
+    topic = topics.create(cluster, "missed", settings={"retention.ms": "-1"})
+    topics.write(cluster, topic, 0, [b"first"], 0)
+    env = {"PYTHONPATH": ":".join(map(str, install.kafka_python()))}
+    for version, records in (("4.3", 0), ("auto", 1)):
+        printed = session.programs.output([sys.executable, _HERE / "subscribe.py", cluster.bootstrap, topic, version], env=env)
+        expect_equal(int(printed), records, f"the number of records with the api_version {version}")
+
+
 def librdkafka_hangs_after_the_loss_of_a_coordinator(session, cluster):
     """send_offsets_to_transaction() ignores its timeout, and waits until any connection changes its
     state (issues 5456 and 5511 of librdkafka). A producer that closes idle connections continues."""
@@ -191,6 +202,7 @@ def judge(session):
         java_skips_records_after_a_refused_certificate, java_stalls_after_a_refused_certificate,
         kafkajs_drops_records_after_a_leader_change, kafkajs_stays_with_a_removed_follower,
         kafkajs_blocks_its_process_after_a_disconnect,
+        kafka_python_misses_a_subscription_during_its_bootstrap,
         kafka_go_cannot_share_a_group, librdkafka_hangs_after_the_loss_of_a_coordinator,
         librdkafka_stalls_if_it_resubscribes_during_a_revocation,
         librdkafka_fails_if_it_unsubscribes_during_a_revocation, franz_go_stays_with_a_dead_follower])

@@ -1,6 +1,7 @@
 """Runs the integration tests of kafka-python."""
 
 import sys
+from pathlib import Path
 from xml.etree import ElementTree
 
 import install
@@ -12,10 +13,10 @@ _FILE_TIMEOUT_S = 1500
 
 def judge(session):
     source, packages = install.kafka_python()
-    env = {"PYTHONPATH": f"{source}:{packages}", "KAFKA_VERSION": install.KAFKA,
+    env = {"PYTHONPATH": f"{source}:{packages}:{Path(__file__).parent}", "KAFKA_VERSION": install.KAFKA,
            "KAFKA_ROOT": str(session.directory),
            "PYTHONPYCACHEPREFIX": str(session.directory / "bytecode")}
-    pytest = [sys.executable, "-m", "pytest", "-p", "no:cacheprovider", "-q"]
+    pytest = [sys.executable, "-m", "pytest", "-p", "no:cacheprovider", "-p", "bootstrap_first", "-q"]
     # pytest names a test "test/integration/test_admin_integration.py::test_describe_cluster".
     files = {}
     for line in session.programs.output([*pytest, "--collect-only", "test/integration"], cwd=source,
