@@ -58,7 +58,6 @@ Future<absl::StatusOr<v1::PromoteLinkResponse>> MirrorPromotion::Promote(
     if (ErrorCodeOf(committed) != v1::INVALID_UPDATE_VERSION) CO_RETURN_IF_ERROR(committed);
     if (!committed.ok()) found_.obstacles.emplace_back(committed.message());
   }
-  ReportOffsetsBeyondCut();
   v1::PromoteLinkResponse response;
   found_.AddTo(response);
   if (found_.obstacles.empty()) response.mutable_topics()->Add(names.begin(), names.end());
@@ -116,9 +115,9 @@ Future<absl::StatusOr<v1::MoveLinkGroupsResponse>> MirrorPromotion::MoveGroups(
         CheckQueueMove(local_.image(), queue, found_);
     }
     co_await WarnOfLateWrites();
+    CheckResultsAreCopied(/*source_stays_in_use=*/true);
     if (found_.obstacles.empty()) co_await StoreFinalOffsets();
   }
-  ReportOffsetsBeyondCut();
   v1::MoveLinkGroupsResponse response;
   found_.AddTo(response);
   co_return response;
@@ -315,7 +314,6 @@ void MirrorPromotion::PlanFinalOffsets(const IsFinal& is_final) {
 }
 
 Future<bool> MirrorPromotion::StoreFinalOffsets() {
-  has_stored_offsets_ = !final_groups_.empty();
   const OffsetRound round{after_.topics, copies_, final_groups_, final_groups_, before_.groups};
   const MirroredGroups stored = co_await StoreOffsets(Ends(), round);
   for (const auto& [name, group] : stored) after_.groups[name] = group;
@@ -326,12 +324,23 @@ Future<bool> MirrorPromotion::StoreFinalOffsets() {
   co_return true;
 }
 
-void MirrorPromotion::ReportOffsetsBeyondCut() {
-  if (!has_stored_offsets_ || lagging_.empty() || found_.obstacles.empty()) return;
+void MirrorPromotion::CheckResultsAreCopied(bool source_stays_in_use) {
+  const auto moves_now = [this](const auto& group) {
+    return std::ranges::any_of(after_.groups.at(group.first).positions,
+                               [](const auto& entry) { return !entry.second.has_moved; });
+  };
+  if (!found_.obstacles.empty() || std::ranges::none_of(final_groups_, moves_now)) return;
+  if (source_stays_in_use)
+    found_.warnings.push_back(
+        "if a group that moves now still writes its results to the source, and the source is lost, "
+        "the group skips the work whose results the link has not copied");
+  if (lagging_.empty()) return;
   found_.obstacles.push_back(absl::StrCat(
-      "this attempt has already stored the final offsets of groups, although ", lagging_,
-      " is behind. If the source is lost before it has caught up, these groups skip the work "
-      "whose results it lacks"));
+      "the copy of ", lagging_,
+      " is behind, and may lack results of the groups that move. They would skip that work if the "
+      "source were lost. If they do not write to this topic, you can exclude it with "
+      "'conclave link alter ",
+      link_.name(), " --exclude-from-cut TOPIC'"));
 }
 
 Future<bool> MirrorPromotion::FindRecentCommitters(MustBeQuiet must_be_quiet, int64_t quiet_ms) {
@@ -364,17 +373,15 @@ Future<bool> MirrorPromotion::ObserveTwice(IsFinal is_final, MustBeQuiet must_be
   if (observed.ok()) observed = co_await Observe(before_);
   if (observed.ok()) {
     co_await FindRecentCommitters(must_be_quiet, group_quiet_ms);
-    const LinkedTopics all = CopiedTopicsOf(local_.image(), link_.id());
+    LinkedTopics all = CopiedTopicsOf(local_.image(), link_.id());
+    std::erase_if(all, [this](const auto& entry) {
+      return !(*source_)->metadata()->topics.contains(entry.first);
+    });
     const SourceEnds ends = co_await ReadSourceEnds(**source_, all);
     co_await Delay(executor_, Duration::Seconds(1));
     observed = co_await Observe(after_);
     if (observed.ok()) PlanFinalOffsets(is_final);
-    lagging_ = FindUncopiedEnd(all, copies_, ends);
-    if (!lagging_.empty() && !after_.groups.empty())
-      found_.warnings.push_back(
-          absl::StrCat(lagging_,
-                       " is behind. If the source is lost before it has caught up, the groups that "
-                       "move now skip the work whose results it lacks"));
+    lagging_ = FindUncopiedEnd(all, copies_, ends, link_.settings().cut());
   }
   if (!observed.ok()) found_.obstacles.emplace_back(observed.message());
   co_return observed.ok();
@@ -396,6 +403,7 @@ Future<bool> MirrorPromotion::FindObstacles(const v1::PromoteLinkRequest& reques
   co_await CheckQueues(request);
   co_await CheckTopics({}, found_);
   CheckBucket(/*is_forced=*/false);
+  CheckResultsAreCopied(topics_.size() < CopiedTopicsOf(local_.image(), link_.id()).size());
   if (!found_.obstacles.empty()) co_return co_await NameOpenTransactions();
   co_await WarnOfLateWrites();
   WarnOfOffsetsOnlyHere(co_await CheckLocalGroups());

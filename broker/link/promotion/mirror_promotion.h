@@ -70,12 +70,14 @@ class MirrorPromotion {
   // Fills `final_groups_`, and changes `after_` as if their offsets were stored. The checks can
   // then run before the attempt has any effect on the offsets.
   void PlanFinalOffsets(const IsFinal& is_final);
-  // Stores the offsets of `final_groups_`, which may be beyond the consistent cut. Call it only if
-  // the checks have found no obstacle, because a forced promotion may follow a refused attempt.
+  // Stores the offsets of `final_groups_`, which are newer than the link's last cut. Call it only
+  // if the checks have found no obstacle, because a forced promotion may follow a refused attempt.
   // Adds an obstacle if a group does not get its offsets.
   Future<bool> StoreFinalOffsets();
-  // Tells the operator if the attempt has failed after it has stored offsets beyond the cut.
-  void ReportOffsetsBeyondCut();
+  // Adds an obstacle if the final offsets would not be a consistent cut, because a topic of the
+  // link is behind. Call it after the other checks, whose obstacles are more exact. Warns of later
+  // results if the link still copies topics after this attempt.
+  void CheckResultsAreCopied(bool source_stays_in_use);
   Future<bool> CheckTopics(LogStarts released, PromotionObstacles& found);
   // Finds the transactions whose commit a producer may repeat in this cluster.
   Future<absl::Status> FindCopiedCommits();
@@ -128,7 +130,6 @@ class MirrorPromotion {
   std::vector<std::string> checked_groups_;
   // A partition whose copy may lack results of the final groups; empty if there is none.
   std::string lagging_;
-  bool has_stored_offsets_ = false;
   std::vector<uint64_t> commits_;
   PromotionObstacles found_;
 };

@@ -229,6 +229,42 @@ TEST_F(MirrorPromotionTest, ARefusedAttemptLeavesTheOffsetsAtTheCut) {
   EXPECT_EQ(offsets_.at("g"), 3);
 }
 
+TEST_F(MirrorPromotionTest, GroupsMoveOnlyAfterTheirResultsAreCopied) {
+  const auto waits = testing::ElementsAre(HasSubstr("the copy of results-0 is behind"));
+  AddCopy(2, "results");
+  lagging_topic_ = metadata_testing::TopicNumber(2);
+  request_.add_topics("t");
+  request_.set_validate_only(true);
+  EXPECT_THAT(Promote().obstacles(), testing::IsEmpty()) << "no group moves with the topic";
+  request_.set_validate_only(false);
+  source_.groups["g"] = 3;
+  offsets_["g"] = 1;
+  v1::MoveLinkGroupsRequest move;
+  move.add_groups("g");
+  EXPECT_THAT(Attempt(&MirrorPromotion::MoveGroups, move).obstacles(), waits);
+  EXPECT_THAT(Promote().obstacles(), waits);
+  EXPECT_EQ(offsets_.at("g"), 1);
+  EXPECT_FALSE(promoted_);
+
+  link_.mutable_settings()->mutable_cut()->add_excluded("results");
+  const v1::PromoteLinkResponse response = Promote();
+  EXPECT_THAT(response.obstacles(), testing::IsEmpty());
+  EXPECT_THAT(response.warnings(), Contains(HasSubstr("still writes its results to the source")));
+  EXPECT_EQ(offsets_.at("g"), 3);
+}
+
+TEST_F(MirrorPromotionTest, NeitherAMovedGroupNorADeletedTopicMakesAPromotionWait) {
+  AddCopy(2, "results");
+  lagging_topic_ = metadata_testing::TopicNumber(2);
+  request_.add_topics("t");
+  source_.groups["g"] = offsets_["g"] = 3;
+  has_moved_ = true;
+  EXPECT_THAT(Promote().obstacles(), testing::IsEmpty());
+  has_moved_ = false;
+  source_.topics.pop_back();
+  EXPECT_THAT(Promote().obstacles(), testing::IsEmpty());
+}
+
 TEST_F(MirrorPromotionTest, OnlyAPromotionThatTakesPlaceStoresTheFinalOffsets) {
   source_.groups["g"] = 3;
   offsets_["g"] = 1;

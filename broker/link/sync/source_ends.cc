@@ -11,6 +11,7 @@
 #include "broker/link/source/source_groups.h"
 #include "broker/link/sync/destination_cluster.h"
 #include "common/base/types/ids.h"
+#include "common/data/metadata/cut_choice.h"
 #include "common/data/metadata/partition.h"
 #include "common/data/record/batch_header.h"
 #include "conclave/internal/link_records.pb.h"
@@ -115,7 +116,7 @@ bool HasReached(const v1::CopyReport* copy, const SourceEnd& end) {
 }
 
 std::string FindUncopiedEnd(const LinkedTopics& topics, const MirrorReports& copies,
-                            const SourceEnds& ends) {
+                            const SourceEnds& ends, const v1::CutChoice& choice) {
   for (const auto& [name, partitions] : ends) {
     const v1::LinkedTopicRecord& record = topics.at(name).record;
     for (int32_t i = 0; const SourceEnd& end : partitions) {
@@ -123,7 +124,7 @@ std::string FindUncopiedEnd(const LinkedTopics& topics, const MirrorReports& cop
           record.is_promoted()
               ? end.bounds.ok() && !record.was_forced() && CountLate(record, end) == 0
               : HasReached(FindCopy(topics, copies, {name, i}), end);
-      if (!is_copied) return absl::StrCat(name, "-", i);
+      if (!is_copied && CutWaitsFor(choice, name, i)) return absl::StrCat(name, "-", i);
       ++i;
     }
   }

@@ -14,6 +14,7 @@
 #include "common/base/executor/future.h"
 #include "common/base/types/strong_int.h"
 #include "common/data/link/linked_topics.h"
+#include "conclave/v1/cut.pb.h"
 #include "conclave/v1/link_reports.pb.h"
 
 namespace conclave::link {
@@ -42,9 +43,9 @@ const v1::CopyReport* FindCopy(const LinkedTopics& topics, const MirrorReports& 
 // Returns true if the mirror has all records below `end`. `copy` may be nullptr.
 bool HasReached(const v1::CopyReport* copy, const SourceEnd& end);
 // Returns the name of a partition whose records below `ends` are not all here; empty if there is
-// none.
+// none. It skips the partitions that `choice` excludes.
 std::string FindUncopiedEnd(const LinkedTopics& topics, const MirrorReports& copies,
-                            const SourceEnds& ends);
+                            const SourceEnds& ends, const v1::CutChoice& choice = {});
 // Returns the log starts in `ends` that the mirrors have not followed yet.
 LogStarts StartsToRelease(const LinkedTopics& topics, const MirrorReports& copies,
                           const SourceEnds& ends);

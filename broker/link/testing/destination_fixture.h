@@ -64,6 +64,7 @@ class DestinationFixture : public testing::Test, public DestinationCluster {
     MirrorReports reports;
     for (const TopicId id : image_.links().TopicsOf(link))
       reports[{id, PartitionIndex(0)}] = report_;
+    if (lagging_topic_) reports.at({*lagging_topic_, PartitionIndex(0)}).set_copied_end(1);
     co_return reports;
   }
   Future<absl::StatusOr<v1::FindQuietTimesResponse>> FindQuietTimes(
@@ -103,6 +104,8 @@ class DestinationFixture : public testing::Test, public DestinationCluster {
   MemorySource source_;
   MetadataImage image_;
   v1::CopyReport report_;
+  // This topic's copy ends at offset 1, whatever `report_` says.
+  std::optional<TopicId> lagging_topic_;
   std::optional<v1::UpdateLinkRequest::Promotion> promoted_;
   // The offset that each group has here.
   std::map<std::string, int64_t> offsets_;
