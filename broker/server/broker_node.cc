@@ -29,9 +29,10 @@
 #include "common/data/config/cluster_settings.h"
 #include "common/data/config/endpoint.h"
 #include "common/data/config/setting.h"
-#include "common/data/config/topic_defaults.h"
 #include "common/data/metadata/broker.h"
+#include "common/data/metadata/broker_settings.h"
 #include "common/data/metadata/delta.h"
+#include "common/data/metadata/expiry_times.h"
 #include "common/data/metadata/history_mark.h"
 #include "common/data/metadata/image.h"
 #include "common/data/metadata/security_metadata.h"
@@ -56,6 +57,12 @@ constexpr Duration kAttemptTimeout = Duration::Seconds(2);
 constexpr Duration kStopHandoverTimeout = Duration::Seconds(3);
 // The smallest valid `broker.session.timeout.ms`.
 constexpr int64_t kMinSessionTimeoutMs = 100;
+
+ExpiryTimes ExpiryTimesOf(const BrokerConfig& config) {
+  return {{kOffsetsRetention, config.offsets_retention.milliseconds() / 60'000},
+          {kTransactionalIdExpiration, config.transactional_id_expiration.milliseconds()},
+          {kProducerIdExpiration, config.producer_id_expiration.milliseconds()}};
+}
 
 std::vector<std::string> EndpointTexts(const std::vector<Endpoint>& endpoints) {
   std::vector<std::string> texts;
@@ -286,6 +293,7 @@ void BrokerNode::Start(const std::string& endpoint,
 void BrokerNode::AddReports(v1::BrokerHeartbeat& heartbeat) {
   shards_.AddReports(heartbeat);
   contact_service_.AddReports(heartbeat);
+  *heartbeat.mutable_expiry_times() = ToProto(ExpiryTimesOf(config_));
   // Unanswered heartbeats count, too. On a very slow link, the broker never gets a reply in time.
   if (const auto since = session_->waiting_since()) response_timer_.AddWaitSince(*since);
   if (const auto response = response_timer_.TakeIfDue()) {
@@ -439,7 +447,7 @@ bool BrokerNode::IsRegisteredInImage() const {
 }
 
 void BrokerNode::FollowSettings() {
-  ConfigMap stored = WithDefaults(image().ConfigsOf(config_.broker_id), image().ClusterConfigs());
+  ConfigMap stored = SettingsAboveFile(image(), config_.broker_id, ExpiryTimesOf(config_));
   if (stored == applied_settings_) return;
   LOG(INFO) << "the settings in the metadata change: "
             << DescribeChanges(applied_settings_, stored);

@@ -236,7 +236,7 @@ absl::StatusOr<Change<v1::BrokerHeartbeatReply>> ControllerCore::Heartbeat(
     change.response.set_may_stop(change.batches.empty() && MayStop(broker));
     if (change.response.may_stop()) sessions_.OnStopAllowed(id, broker.epoch);
   } else if (broker.fenced && why_fenced.empty()) {
-    change.batches = Unfence(broker, now);
+    change.batches = Unfence(broker, heartbeat, now);
     is_offsets_growth_due_ = true;
   } else if (!broker.fenced && is_behind) {
     fenced_reasons_[id] = why_fenced;
@@ -244,6 +244,7 @@ absl::StatusOr<Change<v1::BrokerHeartbeatReply>> ControllerCore::Heartbeat(
   } else {
     if (WatchDirectories(broker, heartbeat, now.time) || reports)
       change.batches = ActOnReports(broker, now);
+    if (change.batches.empty()) change.batches = StoreExpiryTimes(broker, heartbeat, now);
     if (change.batches.empty()) change.batches = GrowOffsetsTopicIfDue(now);
     if (change.batches.empty()) change.batches = PurgeDueTopics(speculative_, reports_, now);
   }
@@ -303,8 +304,10 @@ Batches ControllerCore::Fence(const std::vector<Sessions::Ended>& ended, Now now
   return builder.Take();
 }
 
-Batches ControllerCore::Unfence(const Broker& broker, Now now) const {
+Batches ControllerCore::Unfence(const Broker& broker, const v1::BrokerHeartbeat& heartbeat,
+                                Now now) const {
   BatchBuilder builder(now.wall);
+  AddExpiryTimes(speculative_, broker, heartbeat.expiry_times(), builder);
   // The record that unfences the broker comes before the elections, because a leader must not be
   // fenced.
   builder.Add(FencedRecord(broker, false));
@@ -350,6 +353,14 @@ Batches ControllerCore::ActOnReports(const Broker& broker, Now now) const {
   PlanForReports(broker, plan);
   plan.AddRecords(builder);
   AddDirectoryRecords(speculative_, broker, reports_, builder);
+  return builder.Take();
+}
+
+Batches ControllerCore::StoreExpiryTimes(const Broker& broker, const v1::BrokerHeartbeat& heartbeat,
+                                         Now now) const {
+  BatchBuilder builder(now.wall);
+  // Unfence() stores the times of a broker that starts.
+  if (!broker.fenced) AddExpiryTimes(speculative_, broker, heartbeat.expiry_times(), builder);
   return builder.Take();
 }
 

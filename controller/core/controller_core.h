@@ -182,7 +182,9 @@ class ControllerCore {
   void UpdateSilenceLimit();
   Batches Fence(const std::vector<Sessions::Ended>& ended, Now now) const;
   // Unfences the broker and acts on the reports about its replicas.
-  Batches Unfence(const Broker& broker, Now now) const;
+  Batches Unfence(const Broker& broker, const v1::BrokerHeartbeat& heartbeat, Now now) const;
+  Batches StoreExpiryTimes(const Broker& broker, const v1::BrokerHeartbeat& heartbeat,
+                           Now now) const;
   // Takes the delays from a heartbeat. Returns true if a directory of the broker is impaired, or
   // its state must change.
   bool WatchDirectories(const Broker& broker, const v1::BrokerHeartbeat& heartbeat,

@@ -17,6 +17,7 @@
 #include "common/data/config/retention_changes.h"
 #include "common/data/config/topic_config.h"
 #include "common/data/config/topic_defaults.h"
+#include "common/data/metadata/expiry_times.h"
 #include "common/data/metadata/offsets_topic.h"
 #include "common/data/metadata/topic.h"
 #include "common/data/metadata/topic_name.h"

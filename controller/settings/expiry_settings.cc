@@ -10,21 +10,11 @@
 #include "absl/strings/str_join.h"
 #include "common/data/config/cluster_settings.h"
 #include "common/data/config/units.h"
+#include "common/data/metadata/expiry_times.h"
 #include "common/data/metadata/offsets_topic.h"
 
 namespace conclave::controller {
 namespace {
-
-constexpr const char* kOffsetsRetention = "offsets.retention.minutes";
-
-struct ExpirySetting {
-  const char* key;
-  const char* state;
-};
-constexpr ExpirySetting kExpirySettings[] = {
-    {kOffsetsRetention, "committed offsets"},
-    {"transactional.id.expiration.ms", "transactional ids"},
-    {"producer.id.expiration.ms", "idempotent producers"}};
 
 // Returns the value in effect with these sources; nullopt if it is no number.
 std::optional<int64_t> ValueOf(const char* key, const SettingSources& sources) {
@@ -57,10 +47,6 @@ bool UsesFile(const SettingSources& sources) {
 }
 
 }  // namespace
-
-bool IsExpirySetting(const std::string& key) {
-  return std::ranges::any_of(kExpirySettings, [&](const auto& each) { return key == each.key; });
-}
 
 bool MayChangeOffsetsRetention(const v1::AlterConfigsRequest& request) {
   return request.resets_others() || request.set().contains(kOffsetsRetention) ||
@@ -108,7 +94,7 @@ std::vector<v1::HealthFinding> FindUnequalExpiry(const MetadataImage& image,
     if (values.size() == 1 && with_own_value.empty() && is_kept_by_new_broker) continue;
     v1::HealthFinding& finding = findings.emplace_back();
     finding.set_problem(v1::HEALTH_PROBLEM_SETTING_NOT_MET);
-    finding.set_what(absl::StrCat(state, " can expire early when they move to another broker"));
+    finding.set_what(absl::StrCat(state, " can expire earlier after brokers are added or removed"));
     finding.set_next_step(
         absl::StrCat("Run 'conclave config set ", key, "=", *values.rbegin(), "'"));
     if (with_own_value.empty()) {

@@ -9,14 +9,12 @@
 #include "conclave/v1/health.pb.h"
 #include "controller/core/health/health.h"
 
-// Some settings decide when a broker forgets offsets or producers. This state moves between
-// brokers, so the shortest value of any broker applies sooner or later. Values in files, and values
-// that a version up to 0.4.0 has stored for one broker, stay in effect: ignoring them could shorten
-// the time. In all functions, `brokers` are answers with the settings of the brokers' files.
+// Checks of the settings in kExpirySettings. From kExpiryTimesLevel on, the longest value of any
+// registered broker applies, so the time can shrink when that broker is removed. Before, the
+// shortest value applies sooner or later. Values that a version up to 0.4.0 has stored for one
+// broker stay in effect. In all functions, `brokers` are answers with the settings of the brokers'
+// files.
 namespace conclave::controller {
-
-// Returns true if `key` is such a setting.
-bool IsExpirySetting(const std::string& key);
 
 // Returns true if DescribeDeletedOffsets() needs the answers of the brokers for this request.
 bool MayChangeOffsetsRetention(const v1::AlterConfigsRequest& request);

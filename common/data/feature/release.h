@@ -56,6 +56,8 @@ inline constexpr FeatureLevel kDemotionLevel = 6;
 inline constexpr FeatureLevel kFormerReplicaLevel = 6;
 // The controller remembers the epoch that each data directory has stored, to recognize old copies.
 inline constexpr FeatureLevel kStoredEpochLevel = 6;
+// The metadata has the expiry times in each broker's file, so that all brokers can use the longest.
+inline constexpr FeatureLevel kExpiryTimesLevel = 6;
 // A partition stores its first leader epoch, its last unclean election, and when a replica was last
 // removed. The pointer to its tier has recent leader epochs.
 inline constexpr FeatureLevel kPartitionHistoryLevel = 6;

@@ -79,6 +79,7 @@ v1::RegisterBrokerRecord ToRegistration(const Broker& broker) {
   }
   record.set_rack(broker.rack);
   *record.mutable_release() = broker.release.ToProto();
+  *record.mutable_expiry_times() = ToProto(broker.expiry_times);
   for (const auto& [name, listener] : broker.listeners) {
     v1::BrokerListener& added = *record.add_listeners();
     added.set_name(name);
@@ -105,6 +106,7 @@ absl::StatusOr<Broker> BrokerFromRegistration(const v1::RegisterBrokerRecord& re
   broker.endpoint = record.endpoint();
   broker.rack = record.rack();
   broker.release = Release::FromProto(record.release());
+  broker.expiry_times = ExpiryTimesFromProto(record.expiry_times());
   if (record.broker_id() < 0) return InvalidRegistration(record, "the id is negative");
   if (epoch.value() <= 0) return InvalidRegistration(record, "the broker epoch is not positive");
   if (record.endpoint().empty()) return InvalidRegistration(record, "it has no endpoint");

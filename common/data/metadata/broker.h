@@ -9,6 +9,7 @@
 #include "absl/status/statusor.h"
 #include "common/base/types/ids.h"
 #include "common/data/feature/release.h"
+#include "common/data/metadata/expiry_times.h"
 #include "conclave/internal/metadata_records.pb.h"
 #include "conclave/v1/cluster_types.pb.h"
 
@@ -60,6 +61,8 @@ struct Broker {
   std::map<std::string, Listener, std::less<>> listeners = {};
   // The version and the feature levels of the broker's process.
   Release release = {};
+  // Empty until the broker has sent a heartbeat at kExpiryTimesLevel.
+  ExpiryTimes expiry_times = {};
 
   // Returns the address for the clients of a listener; empty if the broker has no such listener.
   // The empty name means the default listener.

@@ -12,6 +12,7 @@
 #include "common/data/config/topic_defaults.h"
 #include "common/data/feature/release.h"
 #include "common/data/metadata/acl.h"
+#include "common/data/metadata/expiry_times.h"
 #include "common/data/metadata/history_mark.h"
 #include "common/data/metadata/offsets_topic.h"
 #include "common/data/metadata/partition.h"
@@ -402,6 +403,8 @@ absl::Status MetadataReplay::Replay(const v1::BrokerChangeRecord& record) {
   Broker changed = *found;
   if (record.has_fenced()) changed.fenced = record.fenced();
   if (record.has_stopping()) changed.stopping = record.stopping();
+  if (!record.expiry_times().empty())
+    changed.expiry_times = ExpiryTimesFromProto(record.expiry_times());
   for (BrokerDirectory& directory : changed.directories) {
     if (directory.id.ToBytes() != record.directory_id()) continue;
     if (record.has_cannot_write()) directory.cannot_write = record.cannot_write();

@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "common/base/error/error.h"
+#include "common/data/feature/release.h"
 #include "controller/core/base/config_changes.h"
 
 namespace conclave::controller {
@@ -81,6 +82,16 @@ v1::MetadataRecord StoppingRecord(const Broker& broker) {
   v1::MetadataRecord record = ChangeRecordOf(broker);
   record.mutable_broker_change()->set_stopping(true);
   return record;
+}
+
+void AddExpiryTimes(const MetadataImage& image, const Broker& broker,
+                    const ExpiryTimeList& reported, BatchBuilder& builder) {
+  const ExpiryTimes times = ExpiryTimesFromProto(reported);
+  if (image.feature_level() < kExpiryTimesLevel || times.empty() || times == broker.expiry_times)
+    return;
+  v1::MetadataRecord record = ChangeRecordOf(broker);
+  *record.mutable_broker_change()->mutable_expiry_times() = ToProto(times);
+  builder.Add(std::move(record));
 }
 
 void AddUnregistration(const MetadataImage& image, const Broker& broker, BatchBuilder& builder) {

@@ -7,6 +7,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "common/base/types/ids.h"
+#include "common/data/metadata/expiry_times.h"
 #include "common/data/metadata/image.h"
 #include "conclave/internal/metadata_records.pb.h"
 #include "controller/core/base/batch_builder.h"
@@ -38,6 +39,10 @@ v1::MetadataRecord FencedRecord(const Broker& broker, bool fenced);
 // Returns the record that marks a broker as stopping.
 v1::MetadataRecord StoppingRecord(const Broker& broker);
 v1::MetadataRecord DirectoryRecord(const Broker& broker, const BrokerDirectory& changed);
+// Adds the record that stores a broker's expiry times, unless the metadata has them already, or its
+// feature level is too low.
+void AddExpiryTimes(const MetadataImage& image, const Broker& broker,
+                    const ExpiryTimeList& reported, BatchBuilder& builder);
 // Adds the records that remove a broker. A later broker with its id does not inherit its settings.
 void AddUnregistration(const MetadataImage& image, const Broker& broker, BatchBuilder& builder);
 v1::MetadataRecord RecordOf(const BalanceState& balance);

@@ -174,6 +174,8 @@ absl::StatusOr<Change<v1::RegisterBrokerResponse>> RegisterBroker(
       return change;
     }
     RETURN_IF_ERROR(CheckReplaceable(*old, broker, sessions));
+    // The other brokers must not use shorter times until the new process has reported its own.
+    broker.expiry_times = old->expiry_times;
     LeadershipPlan plan(image, reports);
     // The old incarnation is fenced even if the same broker is back at once. It must lead only
     // under a new leader epoch, because followers may have records of the old epoch that it had not

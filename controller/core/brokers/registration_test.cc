@@ -3,6 +3,8 @@
 #include <gtest/gtest.h>
 
 #include "common/base/error/error.h"
+#include "common/data/feature/release.h"
+#include "common/data/metadata/expiry_times.h"
 #include "controller/core/base/batch_builder.h"
 #include "controller/core/core_harness.h"
 
@@ -25,6 +27,38 @@ TEST_F(RegistrationTest, TheEpochIsTheIndexAndTheBrokerStartsFenced) {
   EXPECT_EQ(response.broker_epoch(), 2);
   EXPECT_TRUE(core.committed().FindBroker(BrokerId(1))->fenced);
   EXPECT_EQ(core.committed().FindBroker(BrokerId(1))->epoch, BrokerEpoch(2));
+}
+
+// Sends a heartbeat of broker 1 with these times, and returns those that the metadata has then.
+ExpiryTimes ReportExpiry(CoreHarness& harness, const ExpiryTimes& times) {
+  v1::BrokerHeartbeat heartbeat = harness.HeartbeatOf(1);
+  *heartbeat.mutable_expiry_times() = ToProto(times);
+  harness.Beat(heartbeat);
+  return harness.core.committed().FindBroker(BrokerId(1))->expiry_times;
+}
+
+TEST(ExpiryTimesTest, AnOldFeatureLevelDoesNotStoreThem) {
+  CoreHarness harness(kExpiryTimesLevel - 1);
+  harness.Start(1);
+  EXPECT_EQ(ReportExpiry(harness, {{kOffsetsRetention, 100}}), ExpiryTimes());
+}
+
+TEST(ExpiryTimesTest, TheyAreStoredOnceAndStayUntilTheNextProcessReportsOthers) {
+  const ExpiryTimes first = {{kOffsetsRetention, 100}};
+  const ExpiryTimes second = {{kOffsetsRetention, 10}};
+  CoreHarness harness(kExpiryTimesLevel);
+  harness.Start(1);
+  EXPECT_EQ(ReportExpiry(harness, first), first);
+  const size_t entries = harness.log.size();
+  EXPECT_EQ(ReportExpiry(harness, first), first);
+  EXPECT_EQ(harness.log.size(), entries);
+
+  harness.Break(1);
+  harness.Do(harness.core.RegisterBroker(harness.Registration(1, 2), harness.now));
+  harness.Commit();
+  EXPECT_EQ(harness.core.committed().FindBroker(BrokerId(1))->expiry_times, first);
+  harness.Open(1);
+  EXPECT_EQ(ReportExpiry(harness, second), second);
 }
 
 TEST_F(RegistrationTest, DataOfAHigherLevelMakesTheClusterRequireThatLevel) {

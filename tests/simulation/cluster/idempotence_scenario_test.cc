@@ -282,6 +282,22 @@ TEST_P(IdempotenceScenario, R31FiveRepeatedBatchesGetTheirFirstOffsets) {
   Conclude();
 }
 
+TEST_P(IdempotenceScenario, AShorterExpiryInFilesAppliesOnlyAfterAllBrokersHaveIt) {
+  const Duration shorter = Duration::Seconds(20);
+  LoseFiveAnswers();
+  for (const int broker : Others(kFirstBroker)) plane().SetProducerIdExpiration(broker, shorter);
+  StopAndStartInTurn();
+  plane().Crash(kFirstBroker);
+  cluster_.RunFor(shorter * 5);
+  ExpectRepeatsAreFound(cluster_.LeaderOf("t", 0));
+
+  plane().SetProducerIdExpiration(kFirstBroker, shorter);
+  plane().Start(kFirstBroker);
+  AwaitWhole();
+  cluster_.RunFor(shorter * 5);
+  EXPECT_EQ(CodeOf(cluster_.LeaderOf("t", 0), {.sequence = 12}), v1::UNKNOWN_PRODUCER_ID);
+}
+
 TEST_P(IdempotenceScenario, R31TheClientRepeatsFiveBatchesAndEachIsStoredOnce) {
   ASSERT_EQ(cluster_.CreateTopic("t", 1, 3), "");
   const int leader = cluster_.LeaderOf("t", 0);

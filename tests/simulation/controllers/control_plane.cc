@@ -83,7 +83,6 @@ BrokerConfig ConfigOfBroker(int node, const ControlPlane::Options& options) {
   config.free_bytes_min = options.free_bytes_min;
   config.tail_bytes = options.tail_bytes;
   config.first_producer_epoch = options.first_producer_epoch;
-  config.producer_id_expiration = options.producer_id_expiration;
   config.compaction_check_interval = options.compaction.check_interval;
   config.compaction_key_bytes = options.compaction.key_bytes;
   config.compaction_bytes_per_second = options.compaction.bytes_per_second;
@@ -115,6 +114,7 @@ ControlPlane::ControlPlane(const Random& random, const Options& options)
         std::make_unique<SimSourceNetwork>(*network_, "link-" + std::to_string(node));
     host(node).endpoint = EndpointOf(node);
     host(node).release = options.release;
+    host(node).producer_id_expiration = options.producer_id_expiration;
     host(node).is_retired = node >= nodes() - options.spare_brokers;
     for (size_t i = 0; i < kMaxDisks; ++i) {
       SimDisk& disk = host(node).disks[i];
@@ -344,8 +344,10 @@ broker::ShardSet::Setup ControlPlane::StartDisks(int node) {
 
 void ControlPlane::StartBroker(int node) {
   Host& h = host(node);
+  BrokerConfig config = ConfigOfBroker(node, options_);
+  config.producer_id_expiration = h.producer_id_expiration;
   auto made = broker::BrokerNode::Create(
-      ConfigOfBroker(node, options_), cluster_id(),
+      config, cluster_id(),
       {.transport = *h.transport,
        .executor = *h.executor,
        .shards = StartDisks(node),

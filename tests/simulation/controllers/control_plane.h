@@ -178,6 +178,10 @@ class ControlPlane {
   // The node runs this program from its next start on.
   void Install(int node, const Release& release) { host(node).release = release; }
   const Release& InstalledOn(int node) const { return host(node).release; }
+  // The broker has this value in its file from its next start on.
+  void SetProducerIdExpiration(int broker, Duration time) {
+    host(broker).producer_id_expiration = time;
+  }
   // Gives a broker that is down an empty directory with a new id.
   void ReplaceDisk(int broker, int disk);
   void StepWallClock(int node, Duration step);
@@ -268,6 +272,7 @@ class ControlPlane {
     std::unique_ptr<SimRaftDisk> disk;
     Endpoint endpoint;
     Release release;
+    Duration producer_id_expiration;
     bool has_damaged_snapshots = false;
     uint64_t starts = 0;
     bool serving = false;
