@@ -133,8 +133,8 @@ std::vector<uint64_t> SeedsOf(uint64_t batch) {
     const uint64_t seed = kBatches * kSeedsPerBatch + i;
     if (SwarmOf(seed).Has({"balancer"})) seeds.push_back(seed);
   }
-  // It also has few followers that must copy a compacted log again.
-  if (batch == 0) seeds.push_back(105);
+  // It also has few followers that must copy a compacted log again, and few removed tombstones.
+  if (batch == 0) seeds.insert(seeds.end(), {105, 210, 215});
   // The second batch has few damaged journals, so it gets further seeds with that fault.
   for (uint64_t i = 21; batch == 1 && i <= 50; ++i) {
     const uint64_t seed = kBatches * kSeedsPerBatch + i;
