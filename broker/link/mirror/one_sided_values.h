@@ -33,10 +33,10 @@ class OneSidedValues {
         "only one side has compacted millions of keys; try again when the other side has done so");
   }
 
-  // Describes the first of the values. There must be one.
+  // These methods need at least one value.
+  Offset first_offset() const { return First().first; }
   std::string DescribeFirst() const {
-    const auto [offset, is_in_mirror] =
-        std::ranges::min_element(values_, {}, &decltype(values_)::value_type::second)->second;
+    const auto [offset, is_in_mirror] = First();
     return absl::StrCat("only the ", is_in_mirror ? "copy" : "source", " has the value at offset ",
                         offset.value(), ", and no later record replaces it",
                         is_in_mirror ? ". The source may have deleted its key" : "",
@@ -45,6 +45,10 @@ class OneSidedValues {
   }
 
  private:
+  std::pair<Offset, bool> First() const {
+    return std::ranges::min_element(values_, {}, &decltype(values_)::value_type::second)->second;
+  }
+
   bool is_promoted_;
   std::map<size_t, std::pair<Offset, bool>> values_;
 };

@@ -151,11 +151,14 @@ Future<absl::Status> PartitionMirror::CheckSource(SourceConnectionPool& source,
   CO_ASSIGN_OR_RETURN(const RecordComparison ends,
                       co_await logs.CompareEnds(kRecordsToCheck, last_copied_epoch_));
   if (!ends.difference().empty()) co_return StopAsDiverged(ends.difference());
-  // Compaction removes the last record of a log only if that is an old tombstone.
-  if (const auto offset = ends.last_uncopied();
-      offset && *offset >= std::max(logs.log.tombstones_removed_below, logs.common_start()))
-    co_return StopAsDiverged(absl::StrCat("the copy lacks the record at offset ", offset->value()));
-  co_return absl::OkStatus();
+  // Compaction removes the last record of a log only if that is an old tombstone. But the copy may
+  // end with a gap from a replica of the source that had compacted more than the current leader.
+  const Offset from = std::max(logs.log.tombstones_removed_below, logs.common_start());
+  if (!ends.last_uncopied() || *ends.last_uncopied() < from) co_return absl::OkStatus();
+  CO_ASSIGN_OR_RETURN(const std::optional<Offset> lacking,
+                      co_await logs.FindRecordWithoutSuccessor(std::max(from, ends.agreed_end())));
+  if (!lacking) co_return absl::OkStatus();
+  co_return StopAsDiverged(absl::StrCat("the copy lacks the record at offset ", lacking->value()));
 }
 
 // A comparison of records is not enough, because compaction may already have removed the records

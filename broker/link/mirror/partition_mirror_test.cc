@@ -113,6 +113,34 @@ TEST_F(PartitionMirrorTest, AsksTheSourceWhetherAnElectionHasTruncatedACompacted
   EXPECT_EQ(record_.state(), v1::COPY_STATE_DIVERGED);
 }
 
+class GapAtTheEndTest : public PartitionMirrorTest {
+ protected:
+  // The copy gets a gap at offset 3. Then the source elects a leader that has these values, which
+  // all have the same key.
+  void ElectLeaderWith(const std::string& values) {
+    is_compacted_ = is_paused_ = true;
+    RunSeconds(2);
+    log_.batches.push_back(BatchesToAppend({{}, Offset(4)}, log_.end, Offset(0), {})->at(0));
+    log_.end = Offset(4);
+    source_.values = values;
+    ++source_.leader_epoch;
+    is_paused_ = false;
+    RunSeconds(5);
+  }
+};
+
+TEST_F(GapAtTheEndTest, ANewLeaderOfTheSourceMayHaveCompactedLess) {
+  ElectLeaderWith("abcde");
+  EXPECT_EQ(record_.state(), v1::COPY_STATE_COPYING);
+  EXPECT_EQ(log_.end, Offset(5));
+}
+
+TEST_F(GapAtTheEndTest, TheMirrorStopsIfItLacksTheLastRecordOfAKey) {
+  ElectLeaderWith("abcd");
+  EXPECT_EQ(record_.state(), v1::COPY_STATE_DIVERGED);
+  EXPECT_THAT(record_.problem(), testing::HasSubstr("the copy lacks the record at offset 3"));
+}
+
 class ShortTombstonesTest : public PartitionMirrorTest {
  protected:
   // While the mirror pauses for ten seconds, compaction at the source removes a record.

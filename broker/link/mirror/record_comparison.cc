@@ -155,10 +155,15 @@ absl::StatusOr<int64_t> RecordComparison::CountEqual(const ProducedBatch* copy,
   return equal;
 }
 
-absl::Status SupersedeValues(const BatchRange& range, Offset from, OneSidedValues& values) {
+absl::Status SupersedeValues(const BatchRange& range, Offset from, OneSidedValues& values,
+                             Offset uncopied_end) {
   for (const ProducedBatch& batch : range.batches) {
     ASSIGN_OR_RETURN(const Digests digests, DigestsOf(&batch, from));
-    for (const RecordDigest& record : digests) values.Supersede(record.key_hash);
+    for (const RecordDigest& record : digests) {
+      values.Supersede(record.key_hash);
+      if (record.offset < uncopied_end)
+        RETURN_IF_ERROR(values.Add(record.key_hash, record.offset, /*is_in_mirror=*/false));
+    }
   }
   return absl::OkStatus();
 }

@@ -71,8 +71,10 @@ class RecordComparison {
   std::optional<Offset> last_uncopied_;
 };
 
-// Reports the keys of all records from the offset `from` on to `values`.
-absl::Status SupersedeValues(const BatchRange& range, Offset from, OneSidedValues& values);
+// Reports the keys of the source's records from the offset `from` on to `values`. The records
+// before `uncopied_end` are missing from the mirror, so it also adds them, tombstones included.
+absl::Status SupersedeValues(const BatchRange& range, Offset from, OneSidedValues& values,
+                             Offset uncopied_end = Offset(0));
 
 }  // namespace conclave::link
 

@@ -104,6 +104,17 @@ Future<absl::StatusOr<RecordComparison>> SourceAndMirror::CompareEnds(
   }
 }
 
+Future<absl::StatusOr<std::optional<Offset>>> SourceAndMirror::FindRecordWithoutSuccessor(
+    Offset from) const {
+  OneSidedValues values(/*is_promoted=*/false);
+  while (from < (values.empty() ? common_end() : bounds.stable_end)) {
+    CO_ASSIGN_OR_RETURN(const BatchRange range, co_await ReadSource(*this, from, 1 << 20));
+    CO_RETURN_IF_ERROR(SupersedeValues(range, from, values, common_end()));
+    from = range.end;
+  }
+  co_return values.empty() ? std::nullopt : std::optional(values.first_offset());
+}
+
 Future<absl::StatusOr<v1::VerifyLinkResponse>> SourceAndMirror::Verify(
     Offset from, Offset end, VerificationState& state) const {
   if (state.has_compared_all) co_return co_await SearchSuccessors(*this, from, state.one_sided);

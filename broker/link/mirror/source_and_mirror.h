@@ -53,6 +53,9 @@ struct SourceAndMirror {
   // has reached the start.
   Future<absl::StatusOr<RecordComparison>> CompareEnds(
       int64_t equal_records, std::optional<LeaderEpoch> last_source_epoch) const;
+  // Returns the offset of a record of the source between `from` and common_end() that is the last
+  // one with its key, so that no compaction can have removed it; nullopt if there is none.
+  Future<absl::StatusOr<std::optional<Offset>>> FindRecordWithoutSuccessor(Offset from) const;
   // Compares the mirror's records from `from` to `end` with the source, to answer a
   // VerifyLinkRequest.
   Future<absl::StatusOr<v1::VerifyLinkResponse>> Verify(Offset from, Offset end,
