@@ -339,11 +339,19 @@ std::optional<std::string> Cluster::FirstSegment(int node, const broker::Replica
   return std::nullopt;
 }
 
+bool Cluster::IsLastDamageOnDisk() {
+  if (!last_damage_) return false;
+  const auto& [node, disk, path, head] = *last_damage_;
+  const auto bytes = ReadWholeFile(plane_.DiskOf(node, disk), path, UINT32_MAX);
+  if (!bytes.ok()) return plane_.DiskOf(node, disk).DurableSize(path) > 0;
+  return !head.empty() && bytes->starts_with(head);
+}
+
 bool Cluster::RotAtLeader(const std::string& topic, int partition) {
   // Records in memory would hide the damage. After the faults, nothing may be damaged any more.
   if (plane_.options().tail_bytes > kTailThatHidesNoSegment) return false;
   const int node = LeaderOf(topic, partition);
-  if (node < 0) return false;
+  if (node < 0 || IsLastDamageOnDisk()) return false;
   const PartitionId id = IdOf(topic, partition);
   const broker::Replica& replica = *plane_.FindReplica(node, id);
   SimFileSystem& disk = plane_.DiskOf(node, plane_.DiskWith(node, replica));
@@ -367,6 +375,8 @@ bool Cluster::RotAtLeader(const std::string& topic, int partition) {
   } else {
     disk.FlipBits(*path, byte);
   }
+  last_damage_ = {node, rotten.disk, *path,
+                  ReadWholeFile(disk, *path, UINT32_MAX).value_or("").substr(0, byte + 1)};
   invariants_.ExpectDamage(node, id);
   rotten_.push_back(std::move(rotten));
   ReadRotten();

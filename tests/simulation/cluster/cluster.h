@@ -92,7 +92,7 @@ class Cluster {
   int LeaderOf(const std::string& topic, int partition);
   // Damages a byte on the leader's disk, in the first of several segments, and reads the segment.
   // The disk then returns another byte, or fails to read it. Returns false if there is no such
-  // segment.
+  // segment, or if the previous damage is still on a disk.
   bool RotAtLeader(const std::string& topic, int partition);
   // Call this before a broker that is up loses records that it has synced.
   void ExpectLostCopies(int broker);
@@ -176,11 +176,22 @@ class Cluster {
     // A read from this offset, or from a higher log start, meets the damage if it is still there.
     Offset offset = {};
   };
+  struct DamagedFile {
+    int node = 0;
+    int disk = 0;
+    std::string path;
+    // The file up to and including the damaged byte; empty if that byte cannot be read.
+    std::string head;
+  };
+
+  // Reads do not meet damage below the log start, but the recovery after a power loss does.
+  bool IsLastDamageOnDisk();
 
   Random random_;
   Cluster* other_ = nullptr;
   MonotonicTime store_outage_end_;
   std::vector<Rotten> rotten_;
+  std::optional<DamagedFile> last_damage_;
   std::map<std::string, TopicId> acknowledged_in_;
   control_sim::ControlPlane plane_;
   DataInvariants invariants_;
