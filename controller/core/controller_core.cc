@@ -359,7 +359,7 @@ Batches ControllerCore::ActOnReports(const Broker& broker, Now now) const {
 Batches ControllerCore::StoreExpiryTimes(const Broker& broker, const v1::BrokerHeartbeat& heartbeat,
                                          Now now) const {
   BatchBuilder builder(now.wall);
-  // Unfence() stores the times of a broker that starts.
+  // The controller stores the expiry times of a fenced broker later, when it unfences that broker.
   if (!broker.fenced) AddExpiryTimes(speculative_, broker, heartbeat.expiry_times(), builder);
   return builder.Take();
 }

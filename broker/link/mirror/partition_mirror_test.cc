@@ -115,8 +115,8 @@ TEST_F(PartitionMirrorTest, AsksTheSourceWhetherAnElectionHasTruncatedACompacted
 
 class GapAtTheEndTest : public PartitionMirrorTest {
  protected:
-  // The copy gets a gap at offset 3. Then the source elects a leader that has these values, which
-  // all have the same key.
+  // Lets the mirror's log end with a gap at offset 3. Then the source elects a leader whose log has
+  // one record for each character of `values`. All records have the same key.
   void ElectLeaderWith(const std::string& values) {
     is_compacted_ = is_paused_ = true;
     RunSeconds(2);

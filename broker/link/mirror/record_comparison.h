@@ -71,8 +71,9 @@ class RecordComparison {
   std::optional<Offset> last_uncopied_;
 };
 
-// Reports the keys of the source's records from the offset `from` on to `values`. The records
-// before `uncopied_end` are missing from the mirror, so it also adds them, tombstones included.
+// Goes through the source's records, starting at the offset `from`. Each record removes the earlier
+// record with its key from `values`. A record below `uncopied_end` is missing from the mirror, so
+// the function then adds it to `values`, even if it is a tombstone.
 absl::Status SupersedeValues(const BatchRange& range, Offset from, OneSidedValues& values,
                              Offset uncopied_end = Offset(0));
 

@@ -9,7 +9,7 @@ namespace conclave {
 
 // Returns the settings that have priority over the file of the broker `self`. These are its own
 // settings in the metadata, those of the cluster, and each expiry time that is longer on another
-// registered broker. So a broker never forgets state earlier than the broker that had it before.
+// registered broker. So offsets and producers do not expire earlier when they move to this broker.
 // `file` has the expiry times of the running process.
 ConfigMap SettingsAboveFile(const MetadataImage& image, BrokerId self, const ExpiryTimes& file);
 

@@ -26,7 +26,8 @@ inline constexpr ExpirySetting kExpirySettings[] = {
 
 bool IsExpirySetting(const std::string& key);
 
-// The values of these settings in one broker's file, or their defaults, in the unit of each key.
+// The value of each setting in kExpirySettings that one broker has in its configuration file, or
+// the default. The key names the unit: minutes or milliseconds.
 using ExpiryTimes = std::map<std::string, int64_t>;
 using ExpiryTimeList = google::protobuf::RepeatedPtrField<v1::ExpiryTime>;
 

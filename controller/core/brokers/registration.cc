@@ -174,7 +174,8 @@ absl::StatusOr<Change<v1::RegisterBrokerResponse>> RegisterBroker(
       return change;
     }
     RETURN_IF_ERROR(CheckReplaceable(*old, broker, sessions));
-    // The other brokers must not use shorter times until the new process has reported its own.
+    // A restarted broker keeps its stored expiry times until it reports new ones. Otherwise the
+    // other brokers could use a shorter time meanwhile, and delete offsets early.
     broker.expiry_times = old->expiry_times;
     LeadershipPlan plan(image, reports);
     // The old incarnation is fenced even if the same broker is back at once. It must lead only

@@ -29,7 +29,8 @@ TEST_F(RegistrationTest, TheEpochIsTheIndexAndTheBrokerStartsFenced) {
   EXPECT_EQ(core.committed().FindBroker(BrokerId(1))->epoch, BrokerEpoch(2));
 }
 
-// Sends a heartbeat of broker 1 with these times, and returns those that the metadata has then.
+// Lets broker 1 report these expiry times in a heartbeat. Returns the expiry times that the
+// controller has stored for the broker afterwards.
 ExpiryTimes ReportExpiry(CoreHarness& harness, const ExpiryTimes& times) {
   v1::BrokerHeartbeat heartbeat = harness.HeartbeatOf(1);
   *heartbeat.mutable_expiry_times() = ToProto(times);

@@ -184,7 +184,8 @@ class Cluster {
     std::string head;
   };
 
-  // Reads do not meet damage below the log start, but the recovery after a power loss does.
+  // Returns true if the byte that RotAtLeader() has damaged last is still in its segment. Consumers
+  // do not notice damage below the log start, but the recovery after a power loss does.
   bool IsLastDamageOnDisk();
 
   Random random_;

@@ -178,7 +178,7 @@ class ControlPlane {
   // The node runs this program from its next start on.
   void Install(int node, const Release& release) { host(node).release = release; }
   const Release& InstalledOn(int node) const { return host(node).release; }
-  // The broker has this value in its file from its next start on.
+  // Sets producer.id.expiration.ms in the broker's configuration file, for its next start.
   void SetProducerIdExpiration(int broker, Duration time) {
     host(broker).producer_id_expiration = time;
   }
