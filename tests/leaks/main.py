@@ -1,4 +1,4 @@
-"""Runs two clusters without a restart, while users, topics, groups, links and clients come and go. It fails
+"""Runs linked clusters without a restart, while users, topics, groups, links and clients come and go. It fails
 if a node grows during the second half of the run. See tests/leaks/README.md."""
 
 import argparse
@@ -20,8 +20,8 @@ ROOT = Path(__file__).resolve().parents[2]
 sys.path += [str(ROOT / "tests" / folder) for folder in ("compat/harness", "bench/harness", "integration")]
 
 import install  # noqa: E402
+from measured_cluster import MeasuredCluster  # noqa: E402
 from node_usage import LIMITS, NodeUsage  # noqa: E402
-from profiled_cluster import ProfiledCluster  # noqa: E402
 
 PROGRAMS = ["tools:conclave", "broker:conclave-broker", "controller:conclave-controller"]
 _SECONDS_BETWEEN_VISITS = 30
@@ -57,24 +57,26 @@ def install_programs(options):
     return directory
 
 
-class Run:
-    """Each kind of application has a thread that repeats its visit. Create this after install_programs()."""
+def _load_name(cluster, application):
+    return f"{application.__name__} on {cluster.directory.name}"
 
-    def __init__(self, cluster, copy, directory):
-        self._cluster, self._copy, self._directory = cluster, copy, directory
+
+class Run:
+    """`pairs` has each main cluster with its copy. For each pair and each kind of application, a thread
+    repeats the visit. Create this after install_programs()."""
+
+    def __init__(self, pairs, directory):
+        self._pairs, self._directory = pairs, directory
         self._visit, self._applications = map(importlib.import_module, ("visit", "applications"))
         self._numbers, self._ending = itertools.count(1), threading.Event()
         self._visits, self._failures = collections.Counter(), collections.Counter()
         self._nodes = [NodeUsage(f"{each.directory.name}/{node['name']}", node["pid"],
                                  each.conclave.with_name(f"conclave-{node['role']}"), each.profiles)
-                       for each in (cluster, copy) for node in each.description["nodes"]]
+                       for each in itertools.chain(*pairs) for node in each.description["nodes"]]
 
     def work(self, minutes):
-        for topic, settings in self._visit.LASTING_TOPICS.items():
-            self._cluster.must("topic", "create", topic, *self._visit.TOPIC_OPTIONS, *self._visit.config_options(settings))
-        self._copy.must("link", "create", "lasting", *self._cluster.link_options(), "--topics", r"lasting\..*")
-        for application in self._applications.ALL:
-            threading.Thread(target=self._repeat, args=(application,), daemon=True).start()
+        for cluster, copy in self._pairs:
+            self._start_load(cluster, copy)
         begin = time.monotonic()
         for sample in itertools.count(1):
             if (share := (time.monotonic() - begin) / 60 / minutes) >= 1:
@@ -88,18 +90,20 @@ class Run:
     def report(self):
         """Prints the result, and returns the exit code."""
         results = []
-        for name in (it.__name__ for it in self._applications.ALL):
+        for (cluster, _), application in itertools.product(self._pairs, self._applications.ALL):
+            name = _load_name(cluster, application)
             # A busy machine may fail a few visits. Without the others, the run would prove nothing.
             has_worked = self._failures[name] * 20 < self._visits[name]
             results.append((f"{name}: {self._visits[name]} visits, {self._failures[name]} failed",
                             None if has_worked else "see failed-visits.txt"))
         for resource, node in itertools.product(LIMITS, self._nodes):
-            floors = " ".join(f"{it.value if it else '-':>6}" for it in node.floors(resource))
-            results.append((f"{resource:12} {node.name:19} {floors}", node.problem(resource)))
+            if resource in node.resources:
+                floors = " ".join(f"{it.value if it else '-':>6}" for it in node.floors(resource))
+                results.append((f"{resource:12} {node.name:26} {floors}", node.problem(resource)))
         print("The numbers of a node are its lowest values in each eighth of the run.")
         for text, problem in results:
             print(f"{text}  FAILED: {problem}" if problem else text, flush=True)
-        for node in self._nodes:
+        for node in (it for it in self._nodes if "heap KiB" in it.resources):
             (self._directory / f"{node.name}.growth.txt").write_text(
                 "".join(f"{size:9} bytes  {function}\n" for function, size in node.heap_growth.most_common()))
         print(f"The files {self._directory}/*/*.growth.txt show where each heap has grown.")
@@ -107,20 +111,27 @@ class Run:
         print(f"{len(results) - failed} passed, {failed} failed")
         return 1 if failed else 0
 
-    def _repeat(self, application):
-        pause = 0
+    def _start_load(self, cluster, copy):
+        for topic, settings in self._visit.LASTING_TOPICS.items():
+            cluster.must("topic", "create", topic, *self._visit.TOPIC_OPTIONS, *self._visit.config_options(settings))
+        copy.must("link", "create", "lasting", *cluster.link_options(), "--topics", r"lasting\..*")
+        for application in self._applications.ALL:
+            threading.Thread(target=self._repeat, args=(application, cluster, copy), daemon=True).start()
+
+    def _repeat(self, application, cluster, copy):
+        name, pause = _load_name(cluster, application), 0
         while not self._ending.wait(pause):
             begin = time.monotonic()
-            visit = self._visit.Visit(f"visit{next(self._numbers)}", self._cluster, self._copy)
+            visit = self._visit.Visit(f"visit{next(self._numbers)}", cluster, copy)
             try:
                 with visit:
                     visit.add_user()
                     application(visit)
             except Exception:
-                self._failures[application.__name__] += 1
+                self._failures[name] += 1
                 with open(self._directory / "failed-visits.txt", "a", encoding="utf-8") as file:
-                    print(time.strftime("%H:%M:%S"), visit.name, traceback.format_exc(), file=file)
-            self._visits[application.__name__] += 1
+                    print(time.strftime("%H:%M:%S"), name, visit.name, traceback.format_exc(), file=file)
+            self._visits[name] += 1
             pause = begin + _SECONDS_BETWEEN_VISITS * visit.random.uniform(0.5, 1.5) - time.monotonic()
 
 
@@ -129,12 +140,13 @@ def main():
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     programs = install_programs(options)
     print(f"The run takes {options.minutes} minutes, and has the directory {options.dir}.", flush=True)
-    clusters = [ProfiledCluster(programs, options.dir / "main", controllers=3, brokers=3),
-                ProfiledCluster(programs, options.dir / "copy", controllers=1, brokers=1)]
+    pairs = [(MeasuredCluster(programs, options.dir / f"{prefix}main", is_profiled, controllers=3, brokers=3),
+              MeasuredCluster(programs, options.dir / f"{prefix}copy", is_profiled, controllers=1, brokers=1))
+             for prefix, is_profiled in (("", False), ("profiled-", True))]
     with contextlib.ExitStack() as running:
-        for cluster in clusters:
+        for cluster in itertools.chain(*pairs):
             running.enter_context(contextlib.closing(cluster)).start()
-        run = Run(*clusters, options.dir)
+        run = Run(pairs, options.dir)
         run.work(options.minutes)
     return run.report()
 

@@ -32,8 +32,14 @@ def _count_open_files(process):
 
 
 class NodeUsage:
+    """`profiles` is the directory of the node's heap profiles, or None if the node writes none.
+    `resources` names the keys of LIMITS that are valid for this node."""
+
     def __init__(self, name, pid, program, profiles):
         self.name, self._pid, self._program, self._profiles = name, pid, program, profiles
+        # The profiler gives each sampled allocation its own pages. With it, resident memory grows about
+        # ten times as fast as the heap, so only a node without the profiler shows its true size.
+        self.resources = ["heap KiB" if profiles else "resident KiB", "files", "threads"]
         self._samples = {resource: [] for resource in LIMITS}
         self._kept_profiles = set()
 
@@ -44,6 +50,10 @@ class NodeUsage:
         for resource, value in (("resident KiB", int(status["RssAnon"].split()[0])), ("threads", int(status["Threads"])),
                                 ("files", _count_open_files(process))):
             self._samples[resource].append(Sample(share, value, None))
+        if self._profiles:
+            self._measure_heap(share)
+
+    def _measure_heap(self, share):
         new = [it for it in profiles_of(self._profiles, self._pid)[:-1] if it not in self._kept_profiles]
         if new:
             self._kept_profiles.add(kept := new.pop())

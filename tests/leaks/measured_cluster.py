@@ -1,4 +1,4 @@
-"""A secured local cluster with a bucket, whose nodes write heap profiles."""
+"""A secured local cluster with a bucket, whose nodes can write heap profiles."""
 
 import base64
 import json
@@ -22,13 +22,15 @@ _NODE_SETTINGS = {
     "controller": {"metadata.log.max.record.bytes.between.snapshots": "256KiB"}}
 
 
-class ProfiledCluster(ClusterBase):
-    """Keeps its nodes, its bucket and its `profiles` in the new `directory`. It runs until close()."""
+class MeasuredCluster(ClusterBase):
+    """Keeps its nodes, its bucket and its `profiles` in the new `directory`. It runs until close().
+    `profiles` is None if the nodes run without the profiler."""
 
-    def __init__(self, programs, directory, controllers, brokers):
-        self.conclave, self.directory, self.profiles = programs / "conclave", directory, directory / "profiles"
+    def __init__(self, programs, directory, is_profiled, controllers, brokers):
+        self.conclave, self.directory = programs / "conclave", directory
+        self.profiles = directory / "profiles" if is_profiled else None
         self._size = ["--controllers", controllers, "--brokers", brokers]
-        self.profiles.mkdir(parents=True)
+        (self.profiles or directory).mkdir(parents=True)
 
     def start(self):
         self._manage("start", "--no-console", "--secure", "--host", new_host(), *self._size,
@@ -37,8 +39,8 @@ class ProfiledCluster(ClusterBase):
         for role, settings in _NODE_SETTINGS.items():
             for file in self.directory.glob(f"nodes/{role}-*/conclave.toml"):
                 _add_settings(file, settings)
-        self.description = self._manage("start", "--no-console",
-                                        environment=[f"MALLOC_CONF={malloc_options(self.profiles)}"])
+        options = malloc_options(self.profiles) if self.profiles else ""
+        self.description = self._manage("start", "--no-console", environment=[f"MALLOC_CONF={options}"])
         self.bootstrap, self.client_config = self.description["bootstrap"], self.description["client_config_file"]
         self.must("config", "set", *_LIVE_SETTINGS, "--allow-deletion")
 
