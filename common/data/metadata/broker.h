@@ -61,8 +61,8 @@ struct Broker {
   std::map<std::string, Listener, std::less<>> listeners = {};
   // The version and the feature levels of the broker's process.
   Release release = {};
-  // How long this broker's configuration file keeps offsets and producers. Empty until the cluster
-  // has reached kExpiryTimesLevel, and the broker has sent a heartbeat.
+  // The expiry times for offsets and producers in this broker's configuration file. Empty until the
+  // cluster has reached kExpiryTimesLevel, and the broker has sent a heartbeat.
   ExpiryTimes expiry_times = {};
 
   // Returns the address for the clients of a listener; empty if the broker has no such listener.
