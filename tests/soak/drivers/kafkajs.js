@@ -4,6 +4,7 @@ const net = require("net");
 const readline = require("readline");
 const { setTimeout: delay } = require("timers/promises");
 const { CompressionTypes, Kafka, Partitioners } = require("kafkajs");
+const ConsumerGroup = require("kafkajs/src/consumer/consumerGroup");
 const Runner = require("kafkajs/src/consumer/runner");
 
 // A consumer that disconnects while the list of brokers changes fetches in an endless loop, which
@@ -13,6 +14,14 @@ Runner.prototype.fetch = async function (nodeId) {
   if (this.running) return fetch.call(this, nodeId);
   console.error(`A stopped consumer of ${this.consumerGroup.groupId} has tried to fetch.`);
   throw new Error("the consumer has stopped");
+};
+
+// After a failed attempt to join, a consumer can send its commits to the former coordinator until the next
+// rebalance; see the judge client-faults. This code sends them to the broker that gets the heartbeats.
+const { commitOffsets } = ConsumerGroup.prototype;
+ConsumerGroup.prototype.commitOffsets = function (offsets) {
+  this.offsetManager.coordinator = this.coordinator;
+  return commitOffsets.call(this, offsets);
 };
 
 class Client {

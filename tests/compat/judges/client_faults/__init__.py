@@ -25,6 +25,21 @@ def _move(cluster, topic, partition, broker):
     topics.end_offset(cluster, topic, partition)
 
 
+def _move_coordinators(cluster, broker):
+    """Makes a broker the coordinator of all groups. It must have a replica of each of their partitions."""
+    topic, replicas = "__consumer_offsets", sorted(cluster.brokers, key=lambda it: it != broker)
+    numbers = {it["partition_index"] for it in topics.partitions(cluster, topic)}
+    topics.call(cluster, 1, "alter_partition_reassignments", 0, topics=[
+        {"name": topic, "partitions": [{"partition_index": it, "replicas": replicas} for it in numbers]}])
+
+    def has_moved():
+        topics.call(cluster, 1, "elect_leaders", 2, timeout=30000,
+                    topic_partitions=[{"topic": topic, "partitions": sorted(numbers)}])
+        return topics.led_by(cluster, topic, broker) == numbers
+
+    wait_until(has_moved, f"broker {broker} coordinates all groups")
+
+
 def kafkajs_drops_records_after_a_leader_change(session, cluster):
     """A retry leaves out each broker that has answered, even if it now leads more partitions."""
     topic = topics.create(cluster, "dropped", 2, replicas=[1])
@@ -67,6 +82,28 @@ def kafkajs_blocks_its_process_after_a_disconnect(session, cluster):
         cluster.restart(3)
         wait_until(lambda: "result: " in log.read_text(), f"KafkaJS disconnects; see {log}")
     assert "result: blocked" in log.read_text(), "disconnect() has returned"
+
+
+def kafkajs_commits_to_a_former_coordinator(session, cluster):
+    """If the new coordinator is still loading, KafkaJS does not repeat its request to join. It sends its
+    heartbeats to the new coordinator, but its commits to the former one, until the next rebalance."""
+    topic = topics.create(cluster, "uncommitted")
+    # The coordinator needs some time to load these commits.
+    for _ in range(40):
+        topics.ask_coordinator(cluster, topic, "offset_commit", 8, topics=[
+            {"name": topic, "partitions": [{"partition_index": 0, "committed_offset": 0}] * 5000}])
+    log = session.directory / "commit.log"
+    with session.programs.running(["node", _HERE / "commit.js", cluster.bootstrap, topic], log,
+                                  env={"NODE_PATH": str(install.kafkajs())}):
+        wait_until(lambda: "joined" in log.read_text(), f"KafkaJS joins; see {log}")
+        # KafkaJS joins again as it should if the coordinator has loaded the group in time.
+        for _ in range(10):
+            lines = log.read_text().count("\n")
+            _move_coordinators(cluster, topics.coordinator(cluster, topic) % len(cluster.brokers) + 1)
+            wait_until(lambda it=lines: log.read_text().count("\n") > it, f"KafkaJS notices the move; see {log}")
+            if "result: " in log.read_text():
+                break
+    assert "result: This is not the correct coordinator" in log.read_text(), "KafkaJS has followed each move"
 
 
 def franz_go_stays_with_a_dead_follower(session, cluster):
@@ -205,7 +242,9 @@ def judge(session):
         kafka_python_misses_a_subscription_during_its_bootstrap,
         kafka_go_cannot_share_a_group, librdkafka_hangs_after_the_loss_of_a_coordinator,
         librdkafka_stalls_if_it_resubscribes_during_a_revocation,
-        librdkafka_fails_if_it_unsubscribes_during_a_revocation, franz_go_stays_with_a_dead_follower])
+        librdkafka_fails_if_it_unsubscribes_during_a_revocation, franz_go_stays_with_a_dead_follower,
+        # This test leaves all coordinators on one broker, so it must be the last one.
+        kafkajs_commits_to_a_former_coordinator])
     if tests:
         with session.cluster(system="kafka", settings={**_RACKS, **_create_certificates(session)}) as cluster:
             session.run(tests, session, cluster)
