@@ -13,9 +13,10 @@ from heap_profile import bytes_in_use, growth_by_function, profiles_of
 LIMITS = {"heap KiB": 512, "resident KiB": 4096, "files": 10, "threads": 4}
 _PERIODS = 8
 # These tables have a fixed limit, but need hours to reach it, so their growth does not count. They are
-# RocksDB's write buffer of 8 MiB, the ids of the last 10,000 purged topics, and the partitions that have
-# records in a journal file of 128 MiB.
-_SLOW_TABLES = ("RocksDbLogStorage::Impl::Append", "PurgedTopics::", "JournalFileIndex::Add")
+# RocksDB's write buffer of 8 MiB, the ids of the last 10,000 purged topics, the partitions that have
+# records in a journal file of 128 MiB, and the logins of the last hour. The audit log forgets these logins
+# every hour, so that table could also shrink during the run, and hide a leak.
+_SLOW_TABLES = ("RocksDbLogStorage::Impl::Append", "PurgedTopics::", "JournalFileIndex::Add", "AuditLog::IsNewLogin")
 
 # `share` is the part of the run that has passed, from 0 to 1.
 Sample = collections.namedtuple("Sample", "share value profile")
@@ -29,6 +30,12 @@ def _count_open_files(process):
         with contextlib.suppress(FileNotFoundError):
             targets.append(os.readlink(descriptor))
     return len(targets) - len({it for it in targets if it.endswith((".log", "index"))})
+
+
+def _smallest_profiles(samples):
+    """Returns the profiles of the lowest quarter of the sorted `samples`. A single profile is not enough:
+    even the smallest one can contain 300 KiB of buffers for requests that are in progress."""
+    return [it.profile for it in samples[:max(1, len(samples) // 4)]]
 
 
 class NodeUsage:
@@ -64,18 +71,18 @@ class NodeUsage:
     def floors(self, resource):
         """Returns the lowest sample of each eighth of the run, or None for an eighth without samples. The
         clients cause peaks, but only a leak raises the lowest values."""
-        return [min((it for it in self._samples[resource] if int(it.share * _PERIODS) == period),
-                    key=lambda it: it.value, default=None) for period in range(_PERIODS)]
+        return [it[0] if it else None for it in self._periods(resource)]
 
     def problem(self, resource):
         """Compares the end of the run with the end of its first half. Returns None if all is well."""
         earlier, later = self._compared(resource)
         if not earlier or not later:
             return "has too few samples; choose a longer run"
-        growth = later.value - earlier.value
         if resource == "heap KiB":
-            growth -= sum(size for function, size in self.heap_growth.items()
-                          if any(it in function for it in _SLOW_TABLES)) // 1024
+            growth = sum(size for function, size in self.heap_growth.items()
+                         if not any(it in function for it in _SLOW_TABLES)) // 1024
+        else:
+            growth = later[0].value - earlier[0].value
         return f"has grown by {growth}, and the limit is {LIMITS[resource]}" if growth > LIMITS[resource] else None
 
     @functools.cached_property
@@ -84,8 +91,13 @@ class NodeUsage:
         earlier, later = self._compared("heap KiB")
         if not earlier or not later:
             return collections.Counter()
-        return growth_by_function(self._program, earlier.profile, later.profile)
+        return growth_by_function(self._program, _smallest_profiles(earlier), _smallest_profiles(later))
+
+    def _periods(self, resource):
+        """Returns the samples of each eighth of the run, lowest first."""
+        return [sorted((it for it in self._samples[resource] if int(it.share * _PERIODS) == period),
+                       key=lambda it: it.value) for period in range(_PERIODS)]
 
     def _compared(self, resource):
-        floors = self.floors(resource)
-        return floors[_PERIODS // 2 - 1], floors[-1]
+        periods = self._periods(resource)
+        return periods[_PERIODS // 2 - 1], periods[-1]
