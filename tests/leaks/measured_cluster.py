@@ -11,8 +11,8 @@ from cluster_base import SHARDS, ClusterBase, output_of, run
 from heap_profile import malloc_options
 from loopback import new_host
 
-# Everything expires within a few minutes, and the caches are small. All tables thus reach their
-# final size early, and later growth is a leak.
+# Everything expires within a few minutes, and the caches are small. Most tables thus reach their
+# final size early. README.md names the exceptions.
 _LIVE_SETTINGS = [
     "offsets.retention.minutes=2", "transactional.id.expiration.ms=2m", "producer.id.expiration.ms=2m",
     "deleted.topic.retention.ms=1m", "file.delete.delay.ms=10s", "log.retention.check.interval.ms=10s",
