@@ -1,5 +1,6 @@
 #include "controller/bucket/bucket_changes.h"
 
+#include <algorithm>
 #include <optional>
 #include <set>
 #include <string>
@@ -57,6 +58,19 @@ absl::Status OtherBucket() {
                    "the bucket or the quorum of the cluster has changed meanwhile; try again");
 }
 
+PartitionId PartitionOf(const v1::TierRecord& tier) {
+  return {TopicId::FromBytes(tier.topic_id()).value_or(TopicId()),
+          PartitionIndex(tier.partition())};
+}
+
+// The objects of an old manifest are deleted on purpose, by the leader or by a purge. A broker that
+// was paused or cut off cannot know whether its manifest is old.
+bool NamesOldManifest(const MetadataImage& image, const v1::ReportBucketRequest& request) {
+  return std::ranges::any_of(request.tiers(), [&image](const v1::TierRecord& tier) {
+    return tier.pointer().generation() != image.bucket().PointerOf(PartitionOf(tier)).generation();
+  });
+}
+
 // Returns true if the proposal changes the pointer.
 absl::StatusOr<bool> CheckProposal(const MetadataImage& image, const PartitionId& id,
                                    const v1::TierProposal& proposal) {
@@ -96,6 +110,7 @@ absl::StatusOr<Batches> BatchesForReport(const MetadataImage& image, const Repli
     return MakeError(v1::INVALID_REQUEST, "the description of the bucket is incomplete");
   if (request.moves() || request.has_is_incomplete()) {
     if (!is_same) return OtherBucket();
+    if (NamesOldManifest(image, request)) return Batches();
     v1::BucketRecord changed = image.bucket().record();
     if (request.moves()) changed.set_url(asked.url());
     if (request.has_is_incomplete()) changed.set_is_incomplete(request.is_incomplete());
@@ -131,8 +146,7 @@ absl::StatusOr<Change<v1::CommitTiersResponse>> CommitTiers(const MetadataImage&
   BatchBuilder builder(now.wall);
   std::set<PartitionId> changed;
   for (const v1::TierProposal& proposal : request.proposals()) {
-    const PartitionId id{TopicId::FromBytes(proposal.tier().topic_id()).value_or(TopicId()),
-                         PartitionIndex(proposal.tier().partition())};
+    const PartitionId id = PartitionOf(proposal.tier());
     absl::StatusOr<bool> is_new = CheckProposal(image, id, proposal);
     if (changed.contains(id))
       is_new = MakeError(v1::INVALID_UPDATE_VERSION, "the request changes the tier twice");

@@ -74,6 +74,35 @@ TEST_F(BucketChangesTest, RefusesCommitsForAnotherBucket) {
   EXPECT_EQ(CommitTiers(image_, commits, {})->response.results(0).code(), v1::FENCED_LEADER_EPOCH);
 }
 
+TEST_F(BucketChangesTest, AMissingObjectCountsOnlyIfItsManifestIsCurrent) {
+  using namespace metadata_testing;
+  BatchOf upgrade;
+  v1::FeatureLevelRecord& level = *upgrade.Add().mutable_feature_level();
+  level.set_feature_level(kCutLevel);
+  level.set_required_level(kCutLevel);
+  const PartitionId id = {TopicNumber(1), PartitionIndex(0)};
+  Apply({upgrade.batch(), BatchOf().Register(1).batch()});
+  Apply({BatchOf()
+             .Fenced(1, 3, false)
+             .Topic(id.topic, "t")
+             .Whole(id.topic, 0, PartitionOn({1}))
+             .batch(),
+         BatchOf().Tiered(id.topic, /*end=*/100).batch()});
+  *request_.mutable_bucket() = image_.bucket().record();
+  request_.set_is_incomplete(true);
+  const v1::TierPointer current = image_.bucket().PointerOf(id);
+  v1::TierRecord& manifest = *request_.add_tiers();
+
+  manifest = ToTierRecord(id, v1::TierPointer());
+  EXPECT_TRUE(Report().value().empty());
+  const PartitionId purged = {TopicNumber(2), PartitionIndex(0)};
+  manifest = ToTierRecord(purged, current);
+  EXPECT_TRUE(Report().value().empty());
+  manifest = ToTierRecord(id, current);
+  Apply(Report().value());
+  EXPECT_TRUE(image_.bucket().record().is_incomplete());
+}
+
 TEST_F(BucketChangesTest, RestoresATopicWithMorePartitionsThanOneRequestMayCreate) {
   Apply({metadata_testing::BatchOf().Register(1).batch()});
   Apply({metadata_testing::BatchOf().Fenced(1, 2, false).batch()});

@@ -85,7 +85,7 @@ Future<absl::Status> BucketMaintenance::Upload(Duration interval) {
   absl::Status result = co_await cuts_.Update(interval);
   // The bucket has been emptied, replaced or taken over.
   if (ErrorCodeOf(result) == v1::POLICY_VIOLATION || SuggestsLoss(result))
-    result.Update(co_await SetIncomplete(image_, reports_, true));
+    result.Update(co_await ReportLoss(image_, reports_, result, /*manifest=*/std::nullopt));
   co_return result;
 }
 
@@ -100,14 +100,14 @@ Future<absl::Status> BucketMaintenance::LookForLostObjects(Duration interval) {
     co_return absl::OkStatus();
   CO_ASSIGN_OR_RETURN(uncached_,
                       environment_.open(image_.bucket().record().url(), /*is_new=*/false));
-  const absl::Status found = co_await CheckAllObjectsExist(image_, *uncached_);
+  const ObjectCheck check = co_await CheckAllObjectsExist(image_, *uncached_);
+  const absl::Status& found = check.status;
   searched_at_ = clock.Now();
   search_time_ = found.ok() ? searched_at_ - begin : Duration();
   // Other errors do not mean that objects are lost. If the store fails, the uploads report that.
   if (ErrorCodeOf(found) != v1::POLICY_VIOLATION && !bucket::IsLostOrDamaged(found))
     co_return absl::OkStatus();
-  LOG(WARNING) << "the bucket lacks objects: " << Describe(found);
-  co_return co_await SetIncomplete(image_, reports_, true);
+  co_return co_await ReportLoss(image_, reports_, found, check.manifest);
 }
 
 Future<absl::Status> BucketMaintenance::CheckIncompleteBucket() {
@@ -118,7 +118,7 @@ Future<absl::Status> BucketMaintenance::CheckIncompleteBucket() {
   CO_ASSIGN_OR_RETURN(uncached_,
                       environment_.open(image_.bucket().record().url(), /*is_new=*/false));
   CO_RETURN_IF_ERROR(co_await bucket::CheckOwner(uncached_->reads(), OwnerIn(image_)));
-  absl::Status found = co_await CheckAllObjectsExist(image_, *uncached_);
+  absl::Status found = (co_await CheckAllObjectsExist(image_, *uncached_)).status;
   if (found.ok()) found = co_await CheckDamageIsRepaired(image_, *uncached_);
   check_time_ = ErrorCodeOf(found) == v1::POLICY_VIOLATION || bucket::IsLostOrDamaged(found)
                     ? clock.Now() - begin

@@ -5,6 +5,7 @@
 #include "broker/server/bucket/tier_verification.h"
 #include "common/base/bytes/utf8.h"
 #include "common/base/error/error.h"
+#include "common/network/bucket/bucket_error.h"
 #include "common/network/rpc/admin_methods.h"
 #include "common/network/rpc/replication_methods.h"
 #include "common/network/rpc/request_context.h"
@@ -126,14 +127,17 @@ absl::Status BucketService::Use(uint64_t bucket_id, std::shared_ptr<Opened>& ope
   return absl::OkStatus();
 }
 
-void BucketService::NoteRead(const absl::Status& result) {
+void BucketService::NoteRead(const v1::TierRecord& manifest, const absl::Status& result) {
   if (result.ok()) return;
   const MonotonicTime now = executor_.clock().Now();
   LOG_IF(WARNING, read_error_.ok()) << "cannot read from the bucket: " << Describe(result);
   read_error_ = result;
   read_error_at_ = now;
-  if (SuggestsLoss(result) && (!reported_loss_ || reported_loss_->is_ready()))
-    reported_loss_.emplace(SetIncomplete(image_, reports_, true));
+  if (!SuggestsLoss(result) || (reported_loss_ && !reported_loss_->is_ready())) return;
+  // A newer manifest can explain a missing object, but not a damaged one.
+  const bool is_missing = bucket::FailureOf(result) == bucket::Failure::kNotFound;
+  reported_loss_.emplace(
+      ReportLoss(image_, reports_, result, is_missing ? std::optional(manifest) : std::nullopt));
 }
 
 void BucketService::EverySecond() {

@@ -27,6 +27,7 @@
 #include "common/network/rpc/method.h"
 #include "common/network/rpc/server.h"
 #include "common/network/transport/transport.h"
+#include "conclave/internal/metadata_records.pb.h"
 #include "conclave/v1/health.pb.h"
 
 namespace conclave::broker {
@@ -51,10 +52,6 @@ class BucketService {
     TierWriterRegistry writers;
   };
 
-  // Says whether a Call() reads or modifies the bucket. A read is cancelled ten seconds after its
-  // caller stops waiting. A modification is never cancelled.
-  enum class Kind { kRead, kChange };
-
   struct Environment {
     Executor& executor;
     BucketOpener open;
@@ -73,26 +70,20 @@ class BucketService {
   void OnMetadata(const MetadataImage& image);
   void SetConfig(const BucketConfig& config);
 
-  // Runs `work(Opened&)` on the bucket's executor. Returns the result on `caller`, which must be
-  // the current executor. `work` must own what it uses. Result must be an absl::Status or an
-  // absl::StatusOr. Fails with STORAGE_ERROR if the bucket with this id cannot be used.
+  // Read() and Change() run `work(Opened&)` on the bucket's executor. They return the result on
+  // `caller`, which must be the current executor. `work` must own what it uses. Result must be an
+  // absl::Status or an absl::StatusOr. They fail with STORAGE_ERROR if the bucket with this id
+  // cannot be used.
+  //
+  // `manifest` names the manifest that `work` reads. A read is cancelled ten seconds after its
+  // caller stops waiting. A change is never cancelled.
   template <class Result, class Work>
-  Future<Result> Call(Executor& caller, uint64_t bucket_id, Kind kind, Work work) {
-    const typename Future<Result>::Promise result;
-    auto serve = [this, &caller, bucket_id, kind, result, work = std::move(work),
-                  opened = std::shared_ptr<Opened>()]() mutable -> Future<bool> {
-      const absl::Status usable = Use(bucket_id, opened);
-      std::optional<Result> value;
-      if (usable.ok()) value.emplace(co_await work(*opened));
-      if (!usable.ok()) value.emplace(usable);
-      if (kind == Kind::kRead) NoteRead(StatusOf(*value));
-      caller.Post([result, value = *std::move(value)]() mutable { result.Set(std::move(value)); });
-      co_return true;
-    };
-    Canceller canceller{kind == Kind::kRead ? &tasks_ : nullptr, tasks_.Post(std::move(serve))};
-    Result value = co_await result.future();
-    canceller.tasks = nullptr;
-    co_return value;
+  Future<Result> Read(Executor& caller, uint64_t bucket_id, v1::TierRecord manifest, Work work) {
+    return Call<Result>(caller, bucket_id, std::move(manifest), std::move(work));
+  }
+  template <class Result, class Work>
+  Future<Result> Change(Executor& caller, uint64_t bucket_id, Work work) {
+    return Call<Result>(caller, bucket_id, std::nullopt, std::move(work));
   }
 
   // Returns the status of the bucket, which is at most one second old; nullopt if the cluster has
@@ -113,12 +104,33 @@ class BucketService {
     return value.status();
   }
 
+  // `read` is the manifest of a read, and nullopt for a change.
+  template <class Result, class Work>
+  Future<Result> Call(Executor& caller, uint64_t bucket_id, std::optional<v1::TierRecord> read,
+                      Work work) {
+    const typename Future<Result>::Promise result;
+    auto serve = [this, &caller, bucket_id, read, result, work = std::move(work),
+                  opened = std::shared_ptr<Opened>()]() mutable -> Future<bool> {
+      const absl::Status usable = Use(bucket_id, opened);
+      std::optional<Result> value;
+      if (usable.ok()) value.emplace(co_await work(*opened));
+      if (!usable.ok()) value.emplace(usable);
+      if (read) NoteRead(*read, StatusOf(*value));
+      caller.Post([result, value = *std::move(value)]() mutable { result.Set(std::move(value)); });
+      co_return true;
+    };
+    Canceller canceller{read ? &tasks_ : nullptr, tasks_.Post(std::move(serve))};
+    Result value = co_await result.future();
+    canceller.tasks = nullptr;
+    co_return value;
+  }
+
   // Adds a method whose handler is a coroutine.
   template <class Request, class Response, class Handle>
   void AddMethod(MethodTable& table, const Method<Request, Response>& method, Handle handle);
   absl::StatusOr<std::shared_ptr<BucketClientSet>> OpenSession(const std::string& url, bool is_new);
   absl::Status Use(uint64_t bucket_id, std::shared_ptr<Opened>& opened) const;
-  void NoteRead(const absl::Status& result);
+  void NoteRead(const v1::TierRecord& manifest, const absl::Status& result);
   BucketSetup::Environment SetupEnvironment();
   void FollowMetadata();
   void EverySecond();

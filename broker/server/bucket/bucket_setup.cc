@@ -169,7 +169,8 @@ Future<absl::Status> BucketSetup::Move(std::string url) {
                             QuorumId::FromBytes(record.quorum_id()).value_or(QuorumId())};
   CO_RETURN_IF_ERROR(co_await bucket::CheckOwner(client(), owner));
   CO_RETURN_IF_ERROR(co_await ProbeOnAllBrokers(url, /*may_write=*/true));
-  const absl::Status complete = co_await CheckAllObjectsExist(environment_.image, *session_);
+  const absl::Status complete =
+      (co_await CheckAllObjectsExist(environment_.image, *session_)).status;
   if (!complete.ok())
     co_return MakeError(v1::POLICY_VIOLATION, complete.message(),
                         ". Copy all objects from the old address to the new one, and try again");

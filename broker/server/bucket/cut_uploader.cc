@@ -90,8 +90,9 @@ Future<absl::Status> CutUploader::Review() {
   for (const std::string& key : keys) {
     if (history_.Has(key)) continue;
     auto cut = co_await bucket::LoadCut(client_, key);
-    // The next consistent cut makes a damaged one obsolete.
-    if (bucket::FailureOf(cut.status()) == bucket::Failure::kDamaged) continue;
+    // The next consistent cut makes a damaged one obsolete. If the cut is gone, another broker has
+    // deleted it since the listing.
+    if (bucket::IsLostOrDamaged(cut.status())) continue;
     CO_RETURN_IF_ERROR(cut.status());
     history_.Add(key, *std::move(cut));
   }

@@ -2,13 +2,16 @@
 
 #include <gtest/gtest.h>
 
+#include <string>
 #include <vector>
 
 #include "broker/bucket/cut_objects.h"
 #include "broker/server/bucket/tier_writer_registry.h"
+#include "common/base/random/random.h"
 #include "common/base/types/ids.h"
 #include "common/data/feature/release.h"
 #include "common/data/metadata/testing.h"
+#include "common/network/bucket/bucket.h"
 #include "common/network/bucket/ownership.h"
 #include "common/network/bucket/testing/bucket_world.h"
 
@@ -69,6 +72,19 @@ TEST_F(CutUploaderTest, ReplacesACutOnlyIfItHasChangedOrIsLost) {
   EXPECT_NE(second, first);
   world_.store.objects().erase(second[0]);
   EXPECT_EQ(RunIntervals(5).size(), 1u);
+}
+
+TEST_F(CutUploaderTest, AnotherBrokerMayDeleteACutAfterTheListing) {
+  Random random(3);
+  const std::string other =
+      world_.Wait(bucket::StoreCut(world_.client, bucket::OwnerNumber(1), *cut_, random)).value();
+  world_.store.SetFilter([this, other](const bucket::BucketRequest& request) {
+    if (request.key == other) world_.store.objects().erase(other);
+    return absl::OkStatus();
+  });
+  const auto kept = RunIntervals(1);
+  ASSERT_EQ(kept.size(), 1u);
+  EXPECT_NE(kept[0], other);
 }
 
 TEST_F(CutUploaderTest, KeepsTheLastCutAndNamesWhatItCannotRead) {

@@ -9,6 +9,7 @@
 #include "common/base/error/error.h"
 #include "common/base/executor/task_host.h"
 #include "common/base/types/time.h"
+#include "common/data/metadata/bucket_state.h"
 #include "common/data/record/batch_header.h"
 #include "conclave/internal/tier_records.pb.h"
 #include "conclave/v1/errors.pb.h"
@@ -56,8 +57,8 @@ Future<absl::StatusOr<bucket::TierRead>> ReadTier(BucketService& bucket, Executo
                                                   uint64_t bucket_id, PartitionId id,
                                                   v1::TierPointer pointer, Offset from,
                                                   size_t max_bytes) {
-  auto read = co_await bucket.Call<absl::StatusOr<bucket::TierRead>>(
-      caller, bucket_id, BucketService::Kind::kRead,
+  auto read = co_await bucket.Read<absl::StatusOr<bucket::TierRead>>(
+      caller, bucket_id, ToTierRecord(id, pointer),
       [id, pointer, from, max_bytes](BucketService::Opened& opened) {
         return NoteIfDamaged(
             opened, id,
@@ -74,8 +75,8 @@ Future<bucket::TierReader::Found> SearchTier(BucketService& bucket, Executor& ca
                                              uint64_t bucket_id, PartitionId id,
                                              v1::TierPointer pointer,
                                              v1::ListOffsetsPartition asked) {
-  auto found = co_await bucket.Call<bucket::TierReader::Found>(
-      caller, bucket_id, BucketService::Kind::kRead,
+  auto found = co_await bucket.Read<bucket::TierReader::Found>(
+      caller, bucket_id, ToTierRecord(id, pointer),
       [id, pointer, asked](BucketService::Opened& opened) {
         return NoteIfDamaged(opened, id,
                              Search(bucket::TierReader({opened.session->read_cache(), id, pointer}),
@@ -88,8 +89,8 @@ Future<bucket::TierReader::Found> SearchTier(BucketService& bucket, Executor& ca
 Future<absl::StatusOr<v1::TierRoot>> ReadTierRoot(BucketService& bucket, Executor& caller,
                                                   uint64_t bucket_id, PartitionId id,
                                                   v1::TierPointer pointer) {
-  auto found = co_await bucket.Call<absl::StatusOr<v1::TierRoot>>(
-      caller, bucket_id, BucketService::Kind::kRead, [id, pointer](BucketService::Opened& opened) {
+  auto found = co_await bucket.Read<absl::StatusOr<v1::TierRoot>>(
+      caller, bucket_id, ToTierRecord(id, pointer), [id, pointer](BucketService::Opened& opened) {
         return CopyOfRoot(bucket::Manifest(opened.session->read_cache(), id, pointer));
       });
   if (!found.ok()) co_return AsReadError(found.status());
@@ -99,8 +100,8 @@ Future<absl::StatusOr<v1::TierRoot>> ReadTierRoot(BucketService& bucket, Executo
 Future<absl::StatusOr<std::set<ProducerId>>> ReadCutCommits(BucketService& bucket, Executor& caller,
                                                             uint64_t bucket_id, PartitionId id,
                                                             v1::TierPointer pointer, Offset from) {
-  auto found = co_await bucket.Call<absl::StatusOr<std::set<ProducerId>>>(
-      caller, bucket_id, BucketService::Kind::kRead,
+  auto found = co_await bucket.Read<absl::StatusOr<std::set<ProducerId>>>(
+      caller, bucket_id, ToTierRecord(id, pointer),
       [id, pointer, from](BucketService::Opened& opened) {
         return bucket::FindCutCommits(opened.session->reads(),
                                       {opened.session->read_cache(), id, pointer}, from);

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <deque>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -31,6 +32,7 @@
 #include "common/base/types/time.h"
 #include "common/data/bucket/metadata_backup.h"
 #include "common/data/feature/release.h"
+#include "common/data/metadata/bucket_state.h"
 #include "common/data/metadata/partition.h"
 #include "common/data/metadata/partition_tier.h"
 #include "common/network/bucket/bucket.h"
@@ -46,9 +48,11 @@ constexpr Duration kVerificationTime = Duration::Seconds(3);
 constexpr int kMaxProblemsPerResponse = 100;
 
 // Checks the chunk at `offset`, and returns the offset after it. After a problem, it skips the
-// object.
-Future<Offset> VerifyChunk(const bucket::Manifest& manifest, const std::string& name, Offset offset,
-                           v1::VerifyBucketResponse& response, std::set<PartitionId>& damaged) {
+// object. Returns nullopt if an object is missing and the manifest is no longer that of `current`.
+Future<std::optional<Offset>> VerifyChunk(const MetadataImage& current,
+                                          const bucket::Manifest& manifest, const std::string& name,
+                                          Offset offset, v1::VerifyBucketResponse& response,
+                                          std::set<PartitionId>& damaged) {
   if (offset.value() >= manifest.pointer().end() && (co_await manifest.Root()).ok())
     co_return offset;
   const bucket::TierReader reader(manifest);
@@ -57,6 +61,10 @@ Future<Offset> VerifyChunk(const bucket::Manifest& manifest, const std::string& 
     response.set_bytes(response.bytes() + read->read.batches.size());
     co_return read->read.next_offset;
   }
+  if (bucket::FailureOf(read.status()) == bucket::Failure::kNotFound &&
+      current.bucket().PointerOf(manifest.partition()).generation() !=
+          manifest.pointer().generation())
+    co_return std::nullopt;
   if (SuggestsLoss(read.status())) damaged.insert(manifest.partition());
   const auto path = co_await manifest.PathTo(offset);
   const int64_t end =
@@ -131,17 +139,17 @@ v1::TierPointer RestorablePointerOf(const MetadataImage& image, const PartitionI
 
 // The leader deletes the objects of an old manifest. So a missing object counts only if the
 // partition still has the same manifest afterwards, or if three manifests in a row lack one.
-Future<absl::Status> CheckCurrentObjectsExist(const MetadataImage& image, PartitionId id,
-                                              BucketClientSet& session) {
+Future<ObjectCheck> CheckCurrentObjectsExist(const MetadataImage& image, PartitionId id,
+                                             BucketClientSet& session) {
   for (int attempt = 1;; ++attempt) {
     // The topic may have been purged meanwhile.
     const v1::TierPointer pointer = RestorablePointerOf(image, id);
-    if (pointer.owner() == 0) co_return absl::OkStatus();
+    if (pointer.owner() == 0) co_return ObjectCheck();
     const absl::Status found =
         co_await CheckObjectsExist({session.read_cache(), id, pointer}, session.reads());
-    if (found.ok() || attempt == 3 ||
-        image.bucket().PointerOf(id).generation() == pointer.generation())
-      co_return found;
+    if (found.ok() || attempt == 3) co_return ObjectCheck{found, std::nullopt};
+    if (image.bucket().PointerOf(id).generation() == pointer.generation())
+      co_return ObjectCheck{found, ToTierRecord(id, pointer)};
   }
 }
 
@@ -153,18 +161,18 @@ std::string KeyOfDamageNote(const PartitionId& id) {
 
 }  // namespace
 
-Future<absl::Status> CheckAllObjectsExist(const MetadataImage& image, BucketClientSet& session) {
+Future<ObjectCheck> CheckAllObjectsExist(const MetadataImage& image, BucketClientSet& session) {
   constexpr size_t kParallelChecks = 32;
   std::vector<PartitionId> partitions;
   image.bucket().ForEachTier([&](const PartitionId& id, const auto&) { partitions.push_back(id); });
-  std::deque<Future<absl::Status>> checks;
-  for (const PartitionId& id : partitions) {
-    checks.push_back(CheckCurrentObjectsExist(image, id, session));
-    for (; checks.size() >= kParallelChecks; checks.pop_front())
-      CO_RETURN_IF_ERROR(co_await checks.front());
+  std::deque<Future<ObjectCheck>> checks;
+  for (auto next = partitions.begin();; checks.pop_front()) {
+    while (next != partitions.end() && checks.size() < kParallelChecks)
+      checks.push_back(CheckCurrentObjectsExist(image, *next++, session));
+    if (checks.empty()) co_return ObjectCheck();
+    const ObjectCheck check = co_await checks.front();
+    if (!check.status.ok()) co_return check;
   }
-  for (auto& check : checks) CO_RETURN_IF_ERROR(co_await check);
-  co_return absl::OkStatus();
 }
 
 Future<v1::VerifyBucketResponse> VerifyTiers(const MetadataImage& current, BucketClientSet& session,
@@ -193,13 +201,17 @@ Future<v1::VerifyBucketResponse> VerifyTiers(const MetadataImage& current, Bucke
         std::max(manifest.pointer().log_start(), id == first ? request.position().offset() : 0));
     // A restore needs the root of an empty partition, too, for its offsets.
     do {
-      if (clock.Now() >= deadline || response.problems_size() >= kMaxProblemsPerResponse) {
+      std::optional<Offset> next;
+      if (clock.Now() < deadline && response.problems_size() < kMaxProblemsPerResponse)
+        next = co_await VerifyChunk(current, manifest, name, offset, response, damaged);
+      // The next request continues here, with the metadata that is current then.
+      if (!next) {
         response.mutable_next()->set_topic_id(id.topic.ToBytes());
         response.mutable_next()->set_partition(id.index.value());
         response.mutable_next()->set_offset(offset.value());
         co_return response;
       }
-      offset = co_await VerifyChunk(manifest, name, offset, response, damaged);
+      offset = *next;
     } while (offset.value() < manifest.pointer().end());
   }
   co_return response;

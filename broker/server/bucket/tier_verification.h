@@ -1,6 +1,7 @@
 #ifndef CONCLAVE_BROKER_SERVER_BUCKET_TIER_VERIFICATION_H_
 #define CONCLAVE_BROKER_SERVER_BUCKET_TIER_VERIFICATION_H_
 
+#include <optional>
 #include <set>
 
 #include "absl/status/status.h"
@@ -11,6 +12,7 @@
 #include "common/data/metadata/image.h"
 #include "common/data/metadata/partition.h"
 #include "common/network/bucket/bucket_client.h"
+#include "conclave/internal/metadata_records.pb.h"
 #include "conclave/v1/bucket.pb.h"
 
 namespace conclave::broker {
@@ -24,9 +26,15 @@ Future<v1::VerifyBucketResponse> VerifyTiers(const MetadataImage& current, Bucke
                                              v1::VerifyBucketRequest request,
                                              std::set<PartitionId>& damaged);
 
-// Returns an error if the bucket lacks an object that a manifest names. It downloads no records.
-// `image` is the current metadata.
-Future<absl::Status> CheckAllObjectsExist(const MetadataImage& image, BucketClientSet& session);
+struct ObjectCheck {
+  absl::Status status;
+  // The manifest for which the check has failed; nullopt if it has failed for several in a row.
+  std::optional<v1::TierRecord> manifest;
+};
+
+// Fails if the bucket lacks an object that a manifest names. It downloads no records. `image` is
+// the current metadata.
+Future<ObjectCheck> CheckAllObjectsExist(const MetadataImage& image, BucketClientSet& session);
 
 // A listing does not show damage within an object, so the bucket keeps a note for such a partition.
 Future<absl::Status> StoreDamageNote(bucket::BucketClient& client, PartitionId id);

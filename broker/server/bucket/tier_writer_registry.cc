@@ -8,6 +8,7 @@
 #include "common/base/error/error.h"
 #include "common/base/types/time.h"
 #include "common/data/feature/release.h"
+#include "common/data/metadata/bucket_state.h"
 #include "common/data/metadata/partition_tier.h"
 #include "common/network/bucket/bucket_client.h"
 #include "common/network/bucket/bucket_error.h"
@@ -16,6 +17,21 @@
 #include "glog/logging.h"
 
 namespace conclave::broker {
+namespace {
+
+// Returns nullopt if the mark is already right, or if the cluster may not change it.
+std::optional<v1::ReportBucketRequest> RequestToMark(const MetadataImage& image,
+                                                     bool is_incomplete) {
+  if (image.feature_level() < kCutLevel || BucketOwnerOf(image) == 0 ||
+      image.bucket().record().is_incomplete() == is_incomplete)
+    return std::nullopt;
+  v1::ReportBucketRequest request;
+  *request.mutable_bucket() = image.bucket().record();
+  request.set_is_incomplete(is_incomplete);
+  return request;
+}
+
+}  // namespace
 
 bucket::Owner OwnerIn(const MetadataImage& image) {
   return {bucket::OwnerNumber(BucketOwnerOf(image)), image.cluster_id(), image.history().quorum};
@@ -61,8 +77,10 @@ Future<absl::StatusOr<int64_t>> TierWriterRegistry::Change(PartitionId id, TierA
   if (bucket::IsLostOrDamaged(result) || ErrorCodeOf(result) == v1::POLICY_VIOLATION)
     checked_owner_ = 0;
   CHECK(std::exchange(entry->is_busy, false));
-  if (SuggestsLoss(result)) CO_RETURN_IF_ERROR(co_await SetIncomplete(image_, reports_, true));
-
+  if (SuggestsLoss(result)) {
+    const v1::TierRecord manifest = ToTierRecord(id, entry->writer.pointer());
+    CO_RETURN_IF_ERROR(co_await ReportLoss(image_, reports_, result, manifest));
+  }
   CO_RETURN_IF_ERROR(result);
   co_return entry->writer.pointer().generation();
 }
@@ -125,13 +143,18 @@ void TierWriterRegistry::Prune() {
 
 Future<absl::Status> SetIncomplete(const MetadataImage& image, BucketReporter& reports,
                                    bool is_incomplete) {
-  v1::ReportBucketRequest request;
-  *request.mutable_bucket() = image.bucket().record();
-  if (image.feature_level() < kCutLevel || BucketOwnerOf(image) == 0 ||
-      request.bucket().is_incomplete() == is_incomplete)
-    co_return absl::OkStatus();
-  request.set_is_incomplete(is_incomplete);
-  co_return co_await reports.Report(std::move(request));
+  auto request = RequestToMark(image, is_incomplete);
+  if (!request) co_return absl::OkStatus();
+  co_return co_await reports.Report(*std::move(request));
+}
+
+Future<absl::Status> ReportLoss(const MetadataImage& image, BucketReporter& reports,
+                                absl::Status error, std::optional<v1::TierRecord> manifest) {
+  auto request = RequestToMark(image, /*is_incomplete=*/true);
+  if (!request) co_return absl::OkStatus();
+  LOG(WARNING) << "tells the controller that the bucket may lack objects: " << Describe(error);
+  if (manifest) *request->add_tiers() = *std::move(manifest);
+  co_return co_await reports.Report(*std::move(request));
 }
 
 bool SuggestsLoss(const absl::Status& error) {

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -95,6 +96,12 @@ bucket::Owner OwnerIn(const MetadataImage& image);
 // the future.
 Future<absl::Status> SetIncomplete(const MetadataImage& image, BucketReporter& reports,
                                    bool is_incomplete);
+
+// Logs `error`, and asks the controller to mark the bucket as incomplete. If `manifest` is given,
+// the controller does that only while this manifest is current. The references must outlive the
+// future.
+Future<absl::Status> ReportLoss(const MetadataImage& image, BucketReporter& reports,
+                                absl::Status error, std::optional<v1::TierRecord> manifest);
 
 // Returns true if the error may mean that objects are gone, or the whole bucket.
 bool SuggestsLoss(const absl::Status& error);

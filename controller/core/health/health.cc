@@ -417,6 +417,15 @@ class HealthAssessment {
                                   Count(damages.size())));
   }
 
+  // The description of the records completes the sentence.
+  const char* CauseOfSetAside(const PartitionId& id) const {
+    if (in_.image.links().CopyOf(id).has_rewind())
+      return "a link has rewound the log to agree with its source, which removed ";
+    if (in_.image.bucket().PointerOf(id).end() > 0)
+      return "either the bucket or a newly elected leader may have lacked ";
+    return "a leader was elected that lacked ";
+  }
+
   void AddSetAside(const Broker& broker) {
     const std::vector<ReplicaReports::SetAside>& all = in_.reports.SetAsideOn(broker.id);
     if (all.empty()) return;
@@ -430,10 +439,7 @@ class HealthAssessment {
     }
     AddPartitions(
         {v1::HEALTH_PROBLEM_RECORDS_SET_ASIDE,
-         absl::StrCat(in_.image.links().CopyOf(all.front().partition).has_rewind()
-                          ? "a link has rewound the log to agree with its source, which removed "
-                          : "a leader was elected that lacked ",
-                      DescribeSetAside(all.front()),
+         absl::StrCat(CauseOfSetAside(all.front().partition), DescribeSetAside(all.front()),
                       all.size() == 1 ? "" : ", and those in the directories beside it"),
          "Read the .log files there with 'conclave dump segment --records FILE', and "
          "produce them again if you need them. Then move or delete the directory; that ends this "

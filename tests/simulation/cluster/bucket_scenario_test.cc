@@ -1,9 +1,11 @@
 #include <algorithm>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 
 #include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "broker/log/segments/segment.h"
 #include "broker/partition/replica/partition_reader.h"
 #include "common/base/error/error.h"
@@ -15,12 +17,15 @@
 #include "common/network/bucket/bucket.h"
 #include "common/network/bucket/bucket_error.h"
 #include "common/network/rpc/admin_methods.h"
+#include "common/network/rpc/client.h"
+#include "common/network/rpc/fetch_methods.h"
 #include "common/network/rpc/produce_methods.h"
 #include "conclave/internal/metadata_records.pb.h"
 #include "conclave/internal/tier_records.pb.h"
 #include "conclave/v1/admin.pb.h"
 #include "conclave/v1/bucket.pb.h"
 #include "conclave/v1/cluster_types.pb.h"
+#include "conclave/v1/fetch.pb.h"
 #include "conclave/v1/health.pb.h"
 #include "conclave/v1/produce.pb.h"
 #include "gtest/gtest.h"
@@ -57,12 +62,16 @@ class BucketScenario : public Scenario {
     v1::SetBucketRequest bucket;
     bucket.set_url(ControlPlane::kBucketUrl);
     ASSERT_EQ(Ask(kFirstBroker, admin_methods::kSetBucket, bucket).status(), absl::OkStatus());
-    v1::AlterConfigsRequest interval;
-    interval.set_resource(v1::CONFIG_RESOURCE_BROKER);
-    (*interval.mutable_set())["bucket.upload.interval.ms"] = "1000";
-    ASSERT_EQ(Ask(kFirstBroker, admin_methods::kAlterBrokerConfigs, interval).status(),
-              absl::OkStatus());
+    SetUploadInterval(Duration::Seconds(1));
     ASSERT_EQ(cluster_.Alter("t", {{"remote.storage.enable", "true"}}), "");
+  }
+
+  void SetUploadInterval(Duration interval) {
+    v1::AlterConfigsRequest request;
+    request.set_resource(v1::CONFIG_RESOURCE_BROKER);
+    (*request.mutable_set())["bucket.upload.interval.ms"] = std::to_string(interval.milliseconds());
+    ASSERT_EQ(Ask(kFirstBroker, admin_methods::kAlterBrokerConfigs, request).status(),
+              absl::OkStatus());
   }
 
   void SendSome() {
@@ -154,6 +163,70 @@ class BucketScenario : public Scenario {
     }
     return "";
   }
+
+  // Lets the next download from "t" fail with a temporary error, and pauses the broker before it
+  // tries again. `cause` must make the broker start that download.
+  void PauseDuringDownload(int broker, const std::function<void()>& cause) {
+    bool has_arrived = false;
+    const std::string topic = cluster_.IdOf("t", 0).topic.ToString();
+    plane().bucket().SetFilter([&](const bucket::BucketRequest& request) {
+      if (request.kind != bucket::BucketRequest::Kind::kGet ||
+          request.key.find(topic) == std::string::npos)
+        return absl::OkStatus();
+      has_arrived = true;
+      return bucket::BucketError(bucket::Failure::kUnavailable, "the store is busy");
+    });
+    cause();
+    EXPECT_TRUE(cluster_.RunUntil(kTimeout, [&] { return has_arrived; }));
+    plane().Pause(broker);
+    plane().bucket().SetFilter(nullptr);
+  }
+
+  // Lets all records expire while `broker` is away, and waits until the leader has deleted the old
+  // manifest.
+  void DeleteObjectsWithout(int broker) {
+    const v1::TierRange old_root = PointerOf("t").root();
+    ASSERT_TRUE(cluster_.RunUntil(kTimeout, [&] {
+      return cluster_.LeaderOf("t", 0) >= 0 && cluster_.LeaderOf("t", 0) != broker;
+    }));
+    ASSERT_EQ(cluster_.Alter("t", {{"retention.bytes", "0"}, {"local.retention.bytes", "0"}}), "");
+    cluster_.RunFor(kTimeout);
+    ASSERT_EQ(ContentsOf(old_root), "");
+  }
+
+  // The search for lost objects runs once in 15 upload intervals.
+  void DelaySearch() { SetUploadInterval(Duration::Seconds(20)); }
+
+  void LoseRoot() {
+    const std::string root = PointerOf("t").root().object();
+    ASSERT_EQ(std::erase_if(plane().bucket().objects(),
+                            [&](const auto& object) { return object.first.ends_with(root); }),
+              1u);
+  }
+
+  void LoseAllRecords() {
+    std::erase_if(plane().bucket().objects(),
+                  [](const auto& object) { return object.first.starts_with("topics/"); });
+  }
+
+  // Asks for the first records of "t", and does not wait for the answer.
+  void FetchLater(int broker) {
+    v1::FetchRequest request;
+    request.add_partitions()->set_topic("t");
+    CallMethod(cluster_.transport(), ControlPlane::EndpointTextOf(broker), fetch_methods::kFetch,
+               request, {.deadline = cluster_.scheduler().now() + kTimeout * 4},
+               cluster_.executor(), [](const absl::StatusOr<v1::FetchResponse>&) {});
+  }
+
+  bool BecomesIncomplete() {
+    return cluster_.RunUntil(kTimeout, [this] {
+      const int active = plane().Active();
+      return active >= 0 && plane().ImageOf(active).bucket().record().is_incomplete();
+    });
+  }
+
+  // Waits until the sweeps have ended, and the brokers' caches have dropped the manifest.
+  void WaitForEmptyCaches() { cluster_.RunFor(Duration::Seconds(150)); }
 
   int sent_ = 0;
 };
@@ -369,6 +442,112 @@ TEST_P(BucketScenario, AShortDiskGivesUpTheSegmentsOfADeletedTopicButNotItsTier)
   undelete.set_name("t");
   ASSERT_EQ(cluster_.UndeleteTopic(undelete), "");
   ExpectConsumerReadsEverything();
+}
+
+TEST_P(BucketScenario, ALateUploadOfAFormerLeaderDoesNotMarkTheBucketAsIncomplete) {
+  UploadAndKeep();
+  WaitForEmptyCaches();
+  const int leader = cluster_.LeaderOf("t", 0);
+  PauseDuringDownload(leader, [this] { SendSome(); });
+  DeleteObjectsWithout(leader);
+  plane().Resume(leader);
+  EXPECT_FALSE(BecomesIncomplete());
+}
+
+TEST_P(BucketScenario, ALateUploadForAPurgedTopicDoesNotMarkTheBucketAsIncomplete) {
+  UploadAndKeep();
+  WaitForEmptyCaches();
+  const int leader = cluster_.LeaderOf("t", 0);
+  const v1::TierRange root = PointerOf("t").root();
+  PauseDuringDownload(leader, [this] { SendSome(); });
+  cluster_.RunFor(Duration::Seconds(5));
+  ASSERT_EQ(cluster_.PurgeTopic("t"), "");
+  ASSERT_TRUE(cluster_.RunUntil(kTimeout, [&] { return ContentsOf(root).empty(); }));
+  plane().Resume(leader);
+  EXPECT_FALSE(BecomesIncomplete());
+}
+
+TEST_P(BucketScenario, ALateReadOfAFormerLeaderDoesNotMarkTheBucketAsIncomplete) {
+  SendSome();
+  ASSERT_TRUE(cluster_.RunUntil(kTimeout * 4, [this] { return IsOnlyInBucket(); }));
+  const int leader = cluster_.LeaderOf("t", 0);
+  PauseDuringDownload(leader, [&] { FetchLater(leader); });
+  DeleteObjectsWithout(leader);
+  plane().Resume(leader);
+  EXPECT_FALSE(BecomesIncomplete());
+}
+
+TEST_P(BucketScenario, ASearchWithOldMetadataDoesNotMarkTheBucketAsIncomplete) {
+  UploadAndKeep();
+  cluster_.RunFor(Duration::Seconds(5));
+  // The broker with the lowest id searches, and it still reaches the store.
+  cluster_.CutOff(kFirstBroker, 0, plane().nodes());
+  DeleteObjectsWithout(kFirstBroker);
+  plane().wire().HealAll();
+  EXPECT_FALSE(BecomesIncomplete());
+}
+
+TEST_P(BucketScenario, VerifyFindsNoLossInATopicThatIsPurgedMeanwhile) {
+  UploadAndKeep();
+  cluster_.RunFor(Duration::Seconds(5));
+  const int broker = kFirstBroker + 1;
+  std::optional<v1::VerifyBucketResponse> answer;
+  PauseDuringDownload(broker, [&] {
+    CallMethod(cluster_.transport(), ControlPlane::EndpointTextOf(broker),
+               admin_methods::kVerifyBucket, v1::VerifyBucketRequest(), {}, cluster_.executor(),
+               [&](absl::StatusOr<v1::VerifyBucketResponse> found) { answer = found.value(); });
+  });
+  // The broker learns of the purge before the store answers again.
+  StopStore();
+  plane().Resume(broker);
+  ASSERT_EQ(cluster_.PurgeTopic("t"), "");
+  cluster_.RunFor(Duration::Milliseconds(500));
+  LoseAllRecords();
+  plane().bucket().SetFilter(nullptr);
+  EXPECT_FALSE(BecomesIncomplete());
+  EXPECT_EQ(answer.value().problems_size(), 0);
+}
+
+TEST_P(BucketScenario, AnUploadMarksTheBucketAsIncompleteIfTheCurrentManifestIsLost) {
+  UploadAndKeep();
+  DelaySearch();
+  WaitForEmptyCaches();
+  LoseRoot();
+  SendSome();
+  EXPECT_TRUE(BecomesIncomplete());
+}
+
+TEST_P(BucketScenario, AReadMarksTheBucketAsIncompleteIfTheCurrentManifestIsLost) {
+  SendSome();
+  ASSERT_TRUE(cluster_.RunUntil(kTimeout * 4, [this] { return IsOnlyInBucket(); }));
+  DelaySearch();
+  LoseRoot();
+  FetchLater(cluster_.LeaderOf("t", 0));
+  EXPECT_TRUE(BecomesIncomplete());
+}
+
+TEST_P(BucketScenario, TheSearchMarksTheBucketAsIncompleteIfTheCurrentManifestIsLost) {
+  UploadAndKeep();
+  WaitForEmptyCaches();
+  LoseRoot();
+  EXPECT_TRUE(BecomesIncomplete());
+}
+
+TEST_P(BucketScenario, HealthNamesTheBucketIfAFollowerSetsRecordsAsideBecauseOfIt) {
+  UploadAndKeep();
+  const int follower = Others(cluster_.LeaderOf("t", 0)).back();
+  plane().Kill(follower);
+  ASSERT_EQ(cluster_.Alter("t", {{"local.retention.bytes", "0"}}), "");
+  cluster_.RunFor(Duration::Seconds(5));
+  SendSome();
+  cluster_.RunFor(kTimeout);
+  LoseAllRecords();
+  ASSERT_TRUE(BecomesIncomplete());
+  plane().Start(follower);
+  cluster_.RunFor(kTimeout);
+  const auto findings = Findings(v1::HEALTH_PROBLEM_RECORDS_SET_ASIDE);
+  ASSERT_EQ(findings.size(), 1u);
+  EXPECT_TRUE(findings[0].cause().starts_with("either the bucket")) << findings[0].cause();
 }
 
 TEST_P(BucketScenario, ANewBackupHasTheKeysThatChangeWhileItIsWritten) {

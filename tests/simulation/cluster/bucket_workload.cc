@@ -9,6 +9,7 @@
 #include "common/base/types/time.h"
 #include "common/network/bucket/bucket.h"
 #include "common/network/bucket/bucket_error.h"
+#include "common/network/bucket/testing/sim_bucket.h"
 #include "common/network/rpc/admin_methods.h"
 #include "common/network/rpc/client.h"
 #include "conclave/v1/admin.pb.h"
@@ -72,13 +73,20 @@ void BucketWorkload::ChangeTopic(const std::string& topic, bool is_tiered) {
 
 void BucketWorkload::ChangeFaults() {
   const auto sometimes = [this](double share) { return random().Chance(0.5) ? share : 0; };
-  cluster_.plane().bucket().SetFaults(
-      {.throttled = sometimes(0.1),
-       .lost_answer = sometimes(0.1),
-       .late = sometimes(0.1),
-       .flipped_bit = sometimes(0.03),
-       .longest_lateness = Duration::Seconds(20),
-       .longest_delay = Duration::Milliseconds(random().Chance(0.3) ? 200 : 15)});
+  const bucket::SimBucket::Faults faults = {
+      .throttled = sometimes(0.1),
+      .lost_answer = sometimes(0.1),
+      .late = sometimes(0.1),
+      .flipped_bit = sometimes(0.03),
+      .longest_lateness = Duration::Seconds(20),
+      .longest_delay = Duration::Milliseconds(random().Chance(0.3) ? 200 : 15)};
+  has_flipped_bits_ |= faults.flipped_bit > 0;
+  cluster_.plane().bucket().SetFaults(faults);
+}
+
+void BucketWorkload::Observe(const MetadataImage& image) {
+  if (image.bucket().record().is_incomplete() && !has_flipped_bits_)
+    cluster_.Break("the bucket is marked as incomplete, although the store has lost nothing");
 }
 
 void BucketWorkload::BeginOutage() {

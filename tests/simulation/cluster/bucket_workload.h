@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "common/base/random/random.h"
+#include "common/data/metadata/image.h"
 #include "common/network/rpc/method.h"
 #include "tests/simulation/cluster/cluster.h"
 #include "tests/simulation/cluster/consumer_workload.h"
@@ -23,6 +24,8 @@ class BucketWorkload : public FaultSchedule {
   BucketWorkload(Cluster& cluster, const Random& random, Recorder& recorder, Coverage& coverage,
                  std::vector<std::string> topics, int partitions);
 
+  // Checks that the bucket counts as incomplete only after the store has returned wrong bytes.
+  void Observe(const MetadataImage& image);
   // Repairs the store.
   void End();
   // Checks that a flush ends, and that the late consumer reads
@@ -46,6 +49,7 @@ class BucketWorkload : public FaultSchedule {
   const std::vector<std::string> topics_;
   ConsumerWorkload consumer_;
   bool has_bucket_ = false;
+  bool has_flipped_bits_ = false;
 };
 
 }  // namespace conclave::cluster_sim

@@ -152,6 +152,7 @@ class Run : private control_sim::ControlPlane::Observer {
   void OnImage(int node, const MetadataImage& image) override {
     metadata_.Observe(image);
     recorder_.Observe(node, image, kTopic);
+    if (bucket_) bucket_->Observe(image);
   }
   void OnActive(int controller, Term term) override { recorder_.ObserveActive(controller, term); }
 

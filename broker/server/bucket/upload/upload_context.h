@@ -20,10 +20,10 @@ struct UploadContext {
   // Runs `work` with the TierWriterRegistry of the bucket, on the bucket's executor.
   template <class Result, class Work>
   Future<Result> Call(Work work) const {
-    return bucket.Call<Result>(executor, bucket_id, BucketService::Kind::kChange,
-                               [work = std::move(work)](BucketService::Opened& opened) mutable {
-                                 return work(opened.writers);
-                               });
+    return bucket.Change<Result>(executor, bucket_id,
+                                 [work = std::move(work)](BucketService::Opened& opened) mutable {
+                                   return work(opened.writers);
+                                 });
   }
 
   std::unique_ptr<Leadership> leadership;
