@@ -17,6 +17,10 @@ _PARTITIONS = 2
 _RECORDS_PER_ROUND = 3000
 _RECORDS_PER_TRANSACTION = 20
 _TIMEOUT_S = 300
+# A copier asks for its committed offset before it fences its previous instance. If that has left
+# pending offsets, the answer comes only after the transaction's timeout. The copier waits for 60 s,
+# which is also the default of this timeout.
+_TRANSACTION_TIMEOUT_MS = 30_000
 
 
 class _Copy(contextlib.ExitStack):
@@ -52,7 +56,8 @@ class _Copy(contextlib.ExitStack):
             self._cluster.bootstrap, "--input-topic", self._input, "--input-partition", number,
             "--output-topic", self._output, "--consumer-group", self._name, "--transactional-id",
             f"{self._name}-{number}", "--transaction-size", _RECORDS_PER_TRANSACTION,
-            "--enable-random-aborts", *self._options), log)), log
+            "--transaction-timeout", _TRANSACTION_TIMEOUT_MS, "--enable-random-aborts",
+            *self._options), log)), log
 
     def start_all(self):
         for number in range(_PARTITIONS):
