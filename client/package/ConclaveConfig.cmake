@@ -7,7 +7,7 @@ if(NOT TARGET Conclave::conclave)
   set_target_properties(Conclave::conclave PROPERTIES
     IMPORTED_LOCATION "${_conclave_prefix}/lib/libconclave.a"
     INTERFACE_INCLUDE_DIRECTORIES "${_conclave_prefix}/include"
-    INTERFACE_COMPILE_FEATURES cxx_std_20
+    INTERFACE_COMPILE_FEATURES cxx_std_23
     INTERFACE_LINK_LIBRARIES "@LINK_FLAGS@")
   unset(_conclave_prefix)
 endif()

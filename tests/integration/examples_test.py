@@ -145,10 +145,10 @@ class ExamplesTest(unittest.TestCase):
             file.write("#include <conclave/common/base/types/uuid.h>\n"
                        "int main() { return conclave::Uuid<int>().ToString().empty() ? 1 : 0; }\n")
         program = source[:-len(".cc")]
-        must_run("g++", "-std=c++20", source, "-o", program, *flags, *flags_of_current_grpc())
+        must_run("g++", "-std=c++23", source, "-o", program, *flags, *flags_of_current_grpc())
         must_run(program)
         # The whole program, with its main(), comes from a shared library.
-        must_run("g++", "-std=c++20", "-shared", "-fPIC", runfile(f"{PROJECT}/greet.cc"), "-o", program + ".so",
+        must_run("g++", "-std=c++23", "-shared", "-fPIC", runfile(f"{PROJECT}/greet.cc"), "-o", program + ".so",
                  *flags, *flags_of_current_grpc(), timeout=280)
         must_run("g++", program + ".so", "-o", program, *flags_of_current_grpc())
         self.assertIn("stored at offset 2", must_run(program, self.broker, "greetings"))

@@ -23,6 +23,7 @@ ROOT = Path(__file__).resolve().parents[2]
 PARTS = {
     "tests": "tools/test",
     "current-libraries": "tools/test --current-libraries",
+    "current-python": "tools/test --current-python",
     "root-tests": "tests/root/run",
     "style": "tools/lib/checks style",
     "includes": "tools/lib/checks includes --all",

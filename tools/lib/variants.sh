@@ -8,6 +8,20 @@ use_current_libraries() {
   variant_options=(--platform_suffix=current "--repo_env=CONCLAVE_GRPC_PREFIX=$prefix")
 }
 
+# Runs the Python tests with a current Python and the latest libraries from PyPI instead of Debian's.
+use_current_python() {
+  local python directory
+  python=python${CONCLAVE_PYTHON_VERSION:-$(cat .python-version)}
+  directory=$package_cache/$python
+  command -v "$python" >/dev/null ||
+    fail "$python is missing; install it, or name another version in CONCLAVE_PYTHON_VERSION"
+  "$python" -m venv "$directory" && "$directory/bin/pip" install --quiet --upgrade \
+    crc32c grpcio lz4 protobuf python-snappy setuptools wheel zstandard ||
+    fail "could not install the libraries of the Python client into $directory"
+  # Bazel does not notice a new version of a library.
+  variant_options+=("--test_env=CONCLAVE_PYTHON=$directory/bin/python" --cache_test_results=no)
+}
+
 # use_processor PROCESSOR: builds for x86_64 or aarch64, with Debian's libraries. Sets these variables:
 #   processor      the argument
 #   architecture   the processor's name in Debian and in images

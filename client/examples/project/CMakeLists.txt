@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.16)
+cmake_minimum_required(VERSION 3.25...4.4)
 project(conclave-examples CXX)
 
 find_package(Conclave REQUIRED)

@@ -292,7 +292,7 @@ class ClusterTest(ClusterCase):
                 # An example with another address would connect to the user's cluster.
                 self.assertEqual(set(re.findall(r"[\w.]+:\d{4,5}\b", example)), {"127.0.0.1:7401"})
                 program = subprocess.Popen(
-                    ["/usr/bin/python3", "-c", example.replace("127.0.0.1:7401", self.bootstrap)],
+                    [sys.executable, "-c", example.replace("127.0.0.1:7401", self.bootstrap)],
                     stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
                     cwd=installed_package.PACKAGE,
                     env={**os.environ, "PYTHONPATH": installed_package.PACKAGE})

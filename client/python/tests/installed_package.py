@@ -20,7 +20,7 @@ def _install():
         shutil.copytree(os.path.join(ROOT, folder), os.path.join(work, folder))
     target = os.path.join(work, "installed")
     result = subprocess.run(
-        ["/usr/bin/python3", "-m", "pip", "install", "--quiet", "--no-build-isolation", "--no-deps",
+        [sys.executable, "-m", "pip", "install", "--quiet", "--no-build-isolation", "--no-deps",
          "--no-index", "--no-cache-dir", "--disable-pip-version-check", "--target", target,
          os.path.join(work, "client/python")],
         stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False,

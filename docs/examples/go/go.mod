@@ -1,6 +1,6 @@
 module conclave
 
-go 1.25
+go 1.27
 
 tool (
 	google.golang.org/grpc/cmd/protoc-gen-go-grpc

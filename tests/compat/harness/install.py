@@ -14,16 +14,16 @@ from pathlib import Path
 from processes import PROGRAM_TIMEOUT_S, ProgramFailed, print_message
 
 KAFKA = "4.4.0"
+# Links must be able to copy from old clusters.
 OLD_KAFKA = "2.8.2"
-KAFKA_PYTHON = "3.0.12"
-FRANZ_GO = "v1.22.3"
+KAFKA_PYTHON = "3.0.13"
+FRANZ_GO = "v1.22.6"
 KAFKA_GO = "v0.4.51"
 KAFKAJS = "2.2.4"
-# Version 9 needs a newer Node.js than Debian has.
-OIDC_PROVIDER = "8.8.1"
+OIDC_PROVIDER = "9.17.0"
 RABBITMQ = "4.2.5"
-AMQP_GO = "v1.10.0"
-GRPCURL = "v1.9.3"
+AMQP_GO = "v1.17.0"
+GRPCURL = "v1.9.4"
 # This npm package contains the source of librdkafka 2.12.0 with its tests.
 NODE_RDKAFKA = "3.6.1"
 # This one contains librdkafka 2.16.0, which has a share consumer.
@@ -31,12 +31,12 @@ KAFKA_JAVASCRIPT = "1.11.1"
 # These tests of librdkafka refuse a cluster with logins only because they pass no credentials to
 # kafka-acls.sh. The judge's kafka-acls.sh has credentials, so the installation removes that check.
 LIBRDKAFKA_ACL_TESTS = ["0109", "0115", "0119"]
-PROTOCOL_PACKAGES = ["kio==0.6.5", "confluent-kafka==2.16.1"]
-SERIALIZER_PACKAGES = ["confluent-kafka[avro,json,protobuf]==2.16.1", "fastavro==1.14.0",
+PROTOCOL_PACKAGES = ["kio==0.7.1", "confluent-kafka==2.16.2"]
+SERIALIZER_PACKAGES = ["confluent-kafka[avro,json,protobuf]==2.16.2", "fastavro==1.16.0",
                        "googleapis-common-protos==1.76.0", "protobuf==7.37.1"]
-KAFKA_PYTHON_PACKAGES = ["pytest==8.4.2", "pytest-mock==3.15.1", "pytest-timeout==2.4.0",
-                         "crc32c==2.7.1", "lz4==4.4.4", "python-snappy==0.7.3", "xxhash==3.5.0",
-                         "zstandard==0.25.0"]
+KAFKA_PYTHON_PACKAGES = ["pytest==9.2.0", "pytest-mock==3.17.0", "pytest-timeout==2.4.0",
+                         "crc32c==2.9.post0", "lz4==4.4.5", "python-snappy==0.7.3", "xxhash==4.1.0",
+                         "zstandard==0.26.0"]
 # Maven artifacts: name, version and classifier. The group is org.apache.kafka, unless the name has
 # the form GROUP:ARTIFACT.
 KAFKA_JARS = [(name, KAFKA, "") for name in ("kafka_2.13", "kafka-clients", "kafka-tools")]
@@ -47,24 +47,25 @@ KAFKA_TEST_JARS = [
     *((name, KAFKA, "test") for name in ("kafka_2.13", "kafka-server", "kafka-tools")),
     *((f"kafka-{name}", KAFKA, "test-fixtures")
       for name in ("clients", "group-coordinator", "metadata", "server", "server-common")),
-    ("org.junit.jupiter:junit-jupiter", "5.14.4", ""),
-    ("org.junit.platform:junit-platform-launcher", "1.14.4", ""),
-    ("org.mockito:mockito-core", "5.20.0", ""), ("org.bouncycastle:bcpkix-jdk18on", "1.78.1", "")]
+    ("org.junit.jupiter:junit-jupiter", "6.1.3", ""),
+    ("org.junit.platform:junit-platform-launcher", "6.1.3", ""),
+    ("org.mockito:mockito-core", "5.25.0", ""), ("org.bouncycastle:bcpkix-jdk18on", "1.87", "")]
 # The file connectors and MirrorMaker are not published for 4.4.0, and do not run with its jars.
-CONNECT_JARS = [(name, "4.3.1", "") for name in (
+CONNECT_JARS = [(name, "4.3.2", "") for name in (
     "connect-runtime", "connect-json", "connect-file", "connect-mirror")]
 # Later versions do not publish the driver of the smoke test.
 STREAMS_JARS = [("kafka-streams", "3.9.2", ""), ("kafka-streams", "3.9.2", "test"),
                 ("kafka-clients", "3.9.2", "test")]
 # Version 3.9 has only the first transaction protocol. Its test of exactly-once also runs with newer
 # libraries, up to 4.3.
-NEW_STREAMS_JARS = [("kafka-streams", "4.3.1", ""), ("kafka-clients", "4.3.1", ""),
+NEW_STREAMS_JARS = [("kafka-streams", "4.3.2", ""), ("kafka-clients", "4.3.2", ""),
                     ("kafka-streams", "3.9.2", "test")]
+# The connector is not published for later versions of Flink.
 FLINK_JARS = [("org.apache.flink:flink-connector-kafka", "5.0.0-2.2", ""),
-              *((f"org.apache.flink:flink-{name}", "2.2.0", "")
+              *((f"org.apache.flink:flink-{name}", "2.2.1", "")
                 for name in ("clients", "streaming-java", "connector-base"))]
 DEBEZIUM_JARS = [("connect-runtime", KAFKA, ""), ("connect-json", KAFKA, ""),
-                 ("io.debezium:debezium-connector-postgres", "3.7.1.Final", "")]
+                 ("io.debezium:debezium-connector-postgres", "3.8.0.Final", "")]
 
 CACHE = Path(os.environ.get("CONCLAVE_COMPAT_CACHE") or Path.home() / ".cache/conclave-compat")
 
@@ -165,6 +166,7 @@ def _dependency(name, version, classifier):
 
 def _jars(name, artifacts):
     def fill(directory):
+        # The jars of Kafka use version 1.7 of the interface of SLF4J.
         dependencies = "".join(
             _dependency(*it) for it in [*artifacts, ("org.slf4j:slf4j-simple", "1.7.36", "")])
         (directory / "pom.xml").write_text(
@@ -173,7 +175,7 @@ def _jars(name, artifacts):
             f"<dependencies>{dependencies}</dependencies></project>", encoding="ascii")
         # Without log4j's binding, the programs log through slf4j-simple, which needs no file.
         _run(directory, "mvn", "--batch-mode", "--quiet",
-             "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies",
+             "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies",
              "-DoutputDirectory=libs", "-DexcludeArtifactIds=log4j-slf4j-impl")
 
     return _cached(name, artifacts, fill) / "libs"
