@@ -4,6 +4,7 @@
 
 #include "broker/log/checkpoints/partition_file.h"
 #include "common/base/error/error.h"
+#include "common/base/types/deletion_reason.h"
 #include "common/data/metadata/offsets_topic.h"
 #include "common/data/metadata/partition_tier.h"
 #include "common/data/metadata/topic.h"
@@ -165,7 +166,10 @@ std::string DataInvariants::CheckLogStart(int node, const broker::Replica& repli
   const Offset start = replica.log().log_start();
   Offset& uploaded = uploaded_below_[replica.id()];
   if (!tier.pointer.is_backup()) uploaded = std::max(uploaded, tier.end());
-  const bool is_uploaded = start <= uploaded;
+  // A former leader may not know yet that the topic is tiered. It then applies the retention, and
+  // tells clients that the records are deleted, although its successor has uploaded them.
+  const bool has_expired = has_moved && replica.trimmer().reason() == DeletionReason::kRetention;
+  const bool is_uploaded = start <= uploaded && !has_expired;
   if (has_moved && is_uploaded) ++counters_.given_up;
   const Offset deleted = std::max(tier.start(), is_uploaded ? Offset(0) : start);
   Offset& deleted_below = deleted_below_[replica.id()];

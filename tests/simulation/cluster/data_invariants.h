@@ -46,7 +46,7 @@ class DataInvariants {
                            size_t synced_copies);
   bool IsCommitted(const PartitionId& id, Offset offset) const;
   // Returns the greatest log start offset that any replica has had. Records in the bucket do not
-  // count as deleted.
+  // count as deleted, unless a replica has deleted them because of the topic's retention.
   Offset DeletedBelow(const PartitionId& id) const;
 
   // `observer` gets each batch once, when it is committed, in the order of the partition's offsets.

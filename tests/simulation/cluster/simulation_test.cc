@@ -174,6 +174,13 @@ TEST(ClusterRegression, SeedsThatHaveFoundBugs) {
   }
 }
 
+// A former leader applies the retention after its successor has uploaded the records. It writes a
+// dead letter without contents, and its successor writes a complete one.
+TEST(ClusterRegression, AFormerLeaderDeletesUploadedRecords) {
+  FLAGS_minloglevel = google::GLOG_FATAL;
+  EXPECT_EQ(RunSeed({.seed = 9400037}).violation, "");
+}
+
 TEST(ClusterDeterminism, TheSameSeedGivesTheSameRun) {
   FLAGS_minloglevel = google::GLOG_FATAL;
   for (uint64_t seed : {7, 8, 9}) {

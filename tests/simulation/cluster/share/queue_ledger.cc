@@ -87,7 +87,8 @@ void QueueLedger::CheckFinal(const std::string& topic, int partition, int64_t co
     const Entry& entry = entries_[key];
     Require(entry.value.empty() || entry.value == value, "a job differs from its record", key);
     if (dead.contains(key)) {
-      Require(dead.find(key)->second == value, "a dead letter differs from its record", key);
+      for (auto [letter, end] = dead.equal_range(key); letter != end; ++letter)
+        Require(letter->second == value, "a dead letter differs from its record", key);
       coverage_.Count("dead letters");
       Require(entry.confirmed != v1::ACKNOWLEDGE_TYPE_ACCEPT,
               "an accepted record has a dead letter", key);
