@@ -1,7 +1,9 @@
 // Connects to the brokers, and repeats calls as docs/grpc.md describes. It reads CONCLAVE_BOOTSTRAP,
 // PROTO_DIR (which contains conclave/v1), and for a secured cluster CA_FILE and LOGIN (USER:PASSWORD).
 import { readFileSync } from "node:fs";
+import { isIP } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
+import { checkServerIdentity } from "node:tls";
 import grpc from "@grpc/grpc-js";
 import { loadSync } from "@grpc/proto-loader";
 
@@ -12,13 +14,23 @@ const api = grpc.loadPackageDefinition(
   loadSync(files, { includeDirs: [PROTO_DIR], longs: String, enums: String, defaults: true }),
 ).conclave.v1;
 
-const security = CA_FILE ? grpc.credentials.createSsl(readFileSync(CA_FILE)) : grpc.credentials.createInsecure();
 const headers = new grpc.Metadata();
 if (LOGIN) headers.set("authorization", `Basic ${Buffer.from(LOGIN).toString("base64")}`);
 
 const bootstrap = CONCLAVE_BOOTSTRAP.split(",");
 const clients = {};
 const addresses = new Map(); // the broker that has last answered for a partition or a group
+
+function connect(service, address) {
+  if (!CA_FILE) return new api[service](address, grpc.credentials.createInsecure());
+  // grpc-js sends the host as the TLS server name, and Node.js refuses an IP address there. The example
+  // then sends another name, but still checks the certificate against the broker's address.
+  const host = address.replace(/^\[|\]?:\d+$/g, "");
+  const credentials = grpc.credentials.createSsl(readFileSync(CA_FILE), null, null, {
+    checkServerIdentity: (_, certificate) => checkServerIdentity(host, certificate),
+  });
+  return new api[service](address, credentials, isIP(host) ? { "grpc.ssl_target_name_override": "conclave" } : {});
+}
 
 function errorOf(status) {
   const [details] = status.metadata.get("grpc-status-details-bin");
@@ -30,7 +42,7 @@ function errorOf(status) {
 
 function attempt(address, path, request) {
   const [service, method] = path.split("/");
-  const client = (clients[`${address} ${service}`] ??= new api[service](address, security));
+  const client = (clients[`${address} ${service}`] ??= connect(service, address));
   return new Promise((resolve) =>
     client[method](request, headers, { deadline: Date.now() + 10_000 }, (status, response) => {
       if (status) return resolve({ error: errorOf(status) });
