@@ -159,7 +159,8 @@ class ExamplesTest(unittest.TestCase):
             project = os.path.join(os.environ["TEST_TMPDIR"], wanted)
             os.mkdir(project)
             with open(f"{project}/CMakeLists.txt", "w", encoding="utf-8") as file:
-                file.write(f"project(p NONE)\nfind_package(Conclave {wanted} REQUIRED)\n")
+                file.write("cmake_minimum_required(VERSION 3.25...4.4)\n"
+                           f"project(p NONE)\nfind_package(Conclave {wanted} REQUIRED)\n")
             result = run("cmake", "-S", project, "-B", project, f"-DCMAKE_PREFIX_PATH={prefix}")
             self.assertEqual(result.returncode, exit_code, result.stderr)
 

@@ -47,8 +47,9 @@ KAFKA_TEST_JARS = [
     *((name, KAFKA, "test") for name in ("kafka_2.13", "kafka-server", "kafka-tools")),
     *((f"kafka-{name}", KAFKA, "test-fixtures")
       for name in ("clients", "group-coordinator", "metadata", "server", "server-common")),
-    ("org.junit.jupiter:junit-jupiter", "6.1.3", ""),
-    ("org.junit.platform:junit-platform-launcher", "6.1.3", ""),
+    # The tests of Kafka depend on this version of JUnit.
+    ("org.junit.jupiter:junit-jupiter", "5.14.4", ""),
+    ("org.junit.platform:junit-platform-launcher", "1.14.4", ""),
     ("org.mockito:mockito-core", "5.25.0", ""), ("org.bouncycastle:bcpkix-jdk18on", "1.87", "")]
 # The file connectors and MirrorMaker are not published for 4.4.0, and do not run with its jars.
 CONNECT_JARS = [(name, "4.3.2", "") for name in (
