@@ -111,6 +111,8 @@ class LifetimeTest(ClusterCase):
                 def send():
                     producer.send(topic, f"{method} {use}".encode())
                 if __name__ == "__main__":
+                    # Otherwise Python 3.14 imports this module before the fork, not in the worker.
+                    multiprocessing.set_forkserver_preload([])
                     worker = multiprocessing.get_context(method).Process(target=send)
                     worker.start()
                     worker.join()

@@ -17,8 +17,8 @@ EXIT_TIMEOUT = 10.0
 _REPORT_TIMEOUT = 2.0
 
 FORK_ADVICE = ("gRPC does not work in a process that was forked after its parent had used it. Use "
-               'clients only after the fork, or start the process with the method "spawn" or '
-               '"forkserver" of multiprocessing')
+               'clients only after the fork, or start the process with the method "spawn" of '
+               'multiprocessing. The method "forkserver" may import the main module before it forks')
 
 
 class _Process:
