@@ -51,10 +51,11 @@ prepare_programs() {
 }
 
 # libraries_of PROGRAM...: prints the paths of the shared libraries that the programs load.
+# It ignores the loader's cache, which may prefer the libraries of another compiler to Debian's.
 libraries_of() {
   local program
   for program in "$@"; do
-    env -u LD_LIBRARY_PATH -u LD_PRELOAD "${emulator[@]}" "$sysroot$loader" --list "$program" ||
+    env -u LD_LIBRARY_PATH -u LD_PRELOAD "${emulator[@]}" "$sysroot$loader" --inhibit-cache --list "$program" ||
       fail "$program needs a library that is missing"
   done | awk -v root="$sysroot" '$1 !~ /\// && $2 == "=>" { print root $3 }' | sort -u
 }
