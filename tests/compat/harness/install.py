@@ -346,9 +346,10 @@ def librdkafka():
         # Without optimization, the build is much faster. Tests name topics after their source file,
         # so that name must not contain a directory.
         flags = f"-O0 -I{source}/src -fmacro-prefix-map={source}/tests/="
+        # GCC 16 finds an error in an unused template of Debian's RapidJSON.
         _run(source, "cmake", "-B", "build", f"-DCMAKE_C_FLAGS={flags}",
-             f"-DCMAKE_CXX_FLAGS={flags}", "-DRDKAFKA_BUILD_EXAMPLES=OFF", "-DWITH_CURL=OFF",
-             "-DWITH_SASL=OFF", "-DWITH_SASL_SCRAM=ON")
+             f"-DCMAKE_CXX_FLAGS={flags} -Wno-template-body", "-DRDKAFKA_BUILD_EXAMPLES=OFF",
+             "-DWITH_CURL=OFF", "-DWITH_SASL=OFF", "-DWITH_SASL_SCRAM=ON")
         _run(source, "cmake", "--build", "build", "--parallel", os.cpu_count())
         _run(source, "javac", "-cp", kafka_jars() / "*", "-d", "build",
              "tests/java/TransactionProducerCli.java")

@@ -36,8 +36,6 @@ func (c *client) open(in request) (err error) {
 	}
 	if in.Input != "" {
 		options = append(options, kgo.ConsumeTopics(in.Input), kgo.ConsumerGroup(in.Group), kgo.Rack(in.Rack),
-			// It stays with a dead follower for this long; see the judge client-faults.
-			kgo.RecheckPreferredReplicaInterval(20*time.Second),
 			kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.DisableAutoCommit(), kgo.Balancers(kgo.RangeBalancer()))
 	}
 	if in.Protocol == "consumer" {

@@ -106,20 +106,6 @@ def kafkajs_commits_to_a_former_coordinator(session, cluster):
     assert "result: This is not the correct coordinator" in log.read_text(), "KafkaJS has followed each move"
 
 
-def franz_go_stays_with_a_dead_follower(session, cluster):
-    """It returns to the leader in the next leader epoch, or else after 30 minutes."""
-    topic = topics.create(cluster, "orphaned", replicas=[1, 2, 3], settings={"retention.ms": "-1"})
-    topics.write(cluster, topic, 0, [b"first"], 0)
-    log = session.directory / "franz-go.log"
-    with session.programs.running([install.franz_go_program(_HERE / "read.go"), cluster.bootstrap, topic], log):
-        wait_until(lambda: "read first" in log.read_text(), f"franz-go reads; see {log}")
-        cluster.kill(2)
-        topics.write(cluster, topic, 0, [b"second"], 0)
-        wait_until(lambda: log.read_text().count("unknown broker") > 3, f"franz-go misses its broker; see {log}")
-    cluster.restart(2)
-    assert "read second" not in log.read_text(), "franz-go has returned to the leader"
-
-
 def kafka_go_cannot_share_a_group(session, cluster):
     """Its subscription lacks a field of its version, so a leader from another library cannot read it."""
     topic = topics.create(cluster, "shared")
@@ -242,7 +228,7 @@ def judge(session):
         kafka_python_misses_a_subscription_during_its_bootstrap,
         kafka_go_cannot_share_a_group, librdkafka_hangs_after_the_loss_of_a_coordinator,
         librdkafka_stalls_if_it_resubscribes_during_a_revocation,
-        librdkafka_fails_if_it_unsubscribes_during_a_revocation, franz_go_stays_with_a_dead_follower,
+        librdkafka_fails_if_it_unsubscribes_during_a_revocation,
         # This test leaves all coordinators on one broker, so it must be the last one.
         kafkajs_commits_to_a_former_coordinator])
     if tests:
