@@ -98,6 +98,14 @@ commit_of_release() {
   sed -n 's/.*It is commit `\([0-9a-f]*\)`, with the tag `v'"${1:-[0-9.rc-]*}"'`.*/\1/p' CHANGELOG.md | head -n 1
 }
 
+# clone_release COMMIT DIRECTORY: checks out an earlier release. Its tools/package gets the current
+# search for libraries, because its own one fails on a machine with a newer GCC.
+clone_release() {
+  git clone --quiet --no-checkout "$root" "$2"
+  git -C "$2" checkout --quiet "$1"
+  cat "$root/tools/packaging/libraries.sh" >>"$2/tools/packaging/contents.sh"
+}
+
 # Runs Bazel and prints its progress every 15 seconds, also if the output is a file or a pipe. Leaves
 # out the messages of Debian's sandbox helper. If CONCLAVE_BAZEL_CACHE is set, it is the directory of a
 # cache for built files.

@@ -50,23 +50,6 @@ prepare_programs() {
   done
 }
 
-# libraries_of PROGRAM...: prints the paths of the shared libraries that the programs load.
-# It chooses Debian's libraries, also if a newer GCC has added its own to the loader's cache, or has
-# redirected the link libstdc++.so.6.
-libraries_of() {
-  local program options=(--inhibit-cache)
-  if [ -z "$sysroot" ]; then
-    mkdir -p "$work/libstdc++"
-    ln -sf "$(dpkg-query --listfiles "libstdc++6:$architecture" | grep '/libstdc++\.so\.6\.[0-9.]*$')" \
-      "$work/libstdc++/libstdc++.so.6"
-    options+=(--library-path "$work/libstdc++")
-  fi
-  for program in "$@"; do
-    env -u LD_LIBRARY_PATH -u LD_PRELOAD "${emulator[@]}" "$sysroot$loader" "${options[@]}" --list "$program" ||
-      fail "$program needs a library that is missing"
-  done | awk -v root="$sysroot" '$1 !~ /\// && $2 == "=>" { print root $3 }' | sort -u
-}
-
 # Runs dpkg-query for the packages of the processor.
 query_packages() {
   dpkg-query --admindir "$sysroot/var/lib/dpkg" "$@"
