@@ -436,6 +436,7 @@ void BrokerNode::RenewLease() {
   const auto confirmed_at = confirmations_.Take(image().position().index);
   if (!confirmed_at) return;
   metadata_current_until_ = *confirmed_at + session_timeout_;
+  bucket_.OnMetadataConfirmed(*confirmed_at);
   shards_.PostToAll([at = *confirmed_at, timeout = session_timeout_](ReplicaManager& replicas) {
     replicas.lease().Renew(at, timeout);
   });

@@ -60,9 +60,13 @@ void BucketService::AddMethod(MethodTable& table, const Method<Request, Response
 }
 
 BucketSetup::Environment BucketService::SetupEnvironment() {
-  return {self_,     image_,
-          reports_,  environment_.transport,
-          executor_, std::bind_front(&BucketService::OpenSession, this)};
+  return {.self = self_,
+          .image = image_,
+          .barrier = barrier_,
+          .reports = reports_,
+          .transport = environment_.transport,
+          .executor = executor_,
+          .open = std::bind_front(&BucketService::OpenSession, this)};
 }
 
 void BucketService::AddMethods(MethodTable& table) {

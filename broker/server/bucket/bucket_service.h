@@ -14,6 +14,7 @@
 #include "broker/server/bucket/bucket_maintenance.h"
 #include "broker/server/bucket/bucket_reporter.h"
 #include "broker/server/bucket/bucket_setup.h"
+#include "broker/server/bucket/metadata_barrier.h"
 #include "broker/server/bucket/tier_writer_registry.h"
 #include "common/base/executor/executor.h"
 #include "common/base/executor/future.h"
@@ -68,6 +69,8 @@ class BucketService {
   void AddMethods(MethodTable& table);
   // Applies new cluster metadata. Call this before the shards get the same metadata.
   void OnMetadata(const MetadataImage& image);
+  // Reports that OnMetadata() has got all metadata that was committed at `time`.
+  void OnMetadataConfirmed(MonotonicTime time) { barrier_.Confirm(time); }
   void SetConfig(const BucketConfig& config);
 
   // Read() and Change() run `work(Opened&)` on the bucket's executor. They return the result on
@@ -142,6 +145,7 @@ class BucketService {
   Environment environment_;
   Executor& executor_;
   MetadataImage image_;
+  MetadataBarrier barrier_{executor_};
   const std::unique_ptr<FailoverCaller> controllers_;
   BucketReporter reports_;
 

@@ -196,6 +196,8 @@ Future<absl::Status> BucketSetup::LeaveMoveNote(std::string old_url, std::string
 
 Future<absl::StatusOr<v1::VerifyBucketResponse>> BucketSetup::Verify(
     v1::VerifyBucketRequest request) {
+  // With old metadata, the check would miss the newest objects, and look for deleted ones.
+  if (!request.has_position()) CO_RETURN_IF_ERROR(co_await environment_.barrier.Wait());
   const MetadataImage& image = environment_.image;
   CO_RETURN_IF_ERROR(Open(image.bucket().record().url()).status());
   const bool may_write = BucketOwnerOf(image) != 0 && image.feature_level() >= kCutLevel;
@@ -206,7 +208,8 @@ Future<absl::StatusOr<v1::VerifyBucketResponse>> BucketSetup::Verify(
   if (request.repairs() && !request.has_position())
     CO_RETURN_IF_ERROR(co_await bucket::ClaimBucket(client(), OwnerIn(image)));
   std::set<PartitionId> damaged;
-  const auto response = co_await VerifyTiers(image, *session_, request, damaged);
+  CO_ASSIGN_OR_RETURN(const auto response, co_await VerifyTiers(image, environment_.barrier,
+                                                                *session_, request, damaged));
   if (!may_write) co_return response;
   // The disks may have the last copy of these records, so the repair does not wait for an operator.
   if (!damaged.empty()) {

@@ -11,6 +11,7 @@
 #include "absl/status/statusor.h"
 #include "broker/server/bucket/bucket_client_set.h"
 #include "broker/server/bucket/bucket_reporter.h"
+#include "broker/server/bucket/metadata_barrier.h"
 #include "common/base/executor/executor.h"
 #include "common/base/executor/future.h"
 #include "common/base/random/random.h"
@@ -38,6 +39,7 @@ class BucketSetup {
     BrokerId self;
     // The current metadata.
     const MetadataImage& image;
+    const MetadataBarrier& barrier;
     BucketReporter& reports;
     Transport& transport;
     Executor& executor;

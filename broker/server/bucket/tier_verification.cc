@@ -47,12 +47,32 @@ namespace {
 constexpr Duration kVerificationTime = Duration::Seconds(3);
 constexpr int kMaxProblemsPerResponse = 100;
 
+// Returns the pointer with the deleted records that a restore may bring back.
+v1::TierPointer RestorablePointerOf(const MetadataImage& image, const PartitionId& id) {
+  v1::TierPointer pointer = image.bucket().PointerOf(id);
+  if (pointer.has_kept_start()) pointer.set_log_start(pointer.kept_start());
+  return pointer;
+}
+
+// Returns true if the manifest in `current` needs the object, too, that a read at `offset` has
+// missed with `error`. The leader deletes the objects that only older manifests need.
+Future<bool> IsStillNeeded(const MetadataImage& current, const bucket::Manifest& manifest,
+                           Offset offset, absl::Status error) {
+  const v1::TierPointer pointer = RestorablePointerOf(current, manifest.partition());
+  if (pointer.generation() == manifest.pointer().generation()) co_return true;
+  // The error names the object.
+  const bucket::TierReader reader({manifest.cache(), manifest.partition(), pointer});
+  co_return (co_await reader.Read(offset, /*max_bytes=*/1)).status() == error;
+}
+
 // Checks the chunk at `offset`, and returns the offset after it. After a problem, it skips the
-// object. Returns nullopt if an object is missing and the manifest is no longer that of `current`.
-Future<std::optional<Offset>> VerifyChunk(const MetadataImage& current,
-                                          const bucket::Manifest& manifest, const std::string& name,
-                                          Offset offset, v1::VerifyBucketResponse& response,
-                                          std::set<PartitionId>& damaged) {
+// object. Returns nullopt if an object is missing that the cluster does not need any more.
+Future<absl::StatusOr<std::optional<Offset>>> VerifyChunk(const MetadataImage& current,
+                                                          const MetadataBarrier& barrier,
+                                                          const bucket::Manifest& manifest,
+                                                          const std::string& name, Offset offset,
+                                                          v1::VerifyBucketResponse& response,
+                                                          std::set<PartitionId>& damaged) {
   if (offset.value() >= manifest.pointer().end() && (co_await manifest.Root()).ok())
     co_return offset;
   const bucket::TierReader reader(manifest);
@@ -61,10 +81,11 @@ Future<std::optional<Offset>> VerifyChunk(const MetadataImage& current,
     response.set_bytes(response.bytes() + read->read.batches.size());
     co_return read->read.next_offset;
   }
-  if (bucket::FailureOf(read.status()) == bucket::Failure::kNotFound &&
-      current.bucket().PointerOf(manifest.partition()).generation() !=
-          manifest.pointer().generation())
-    co_return std::nullopt;
+  if (bucket::FailureOf(read.status()) == bucket::Failure::kNotFound) {
+    // One loss is enough to mark the bucket as incomplete, so further ones do not wait.
+    if (damaged.empty()) CO_RETURN_IF_ERROR(co_await barrier.Wait());
+    if (!co_await IsStillNeeded(current, manifest, offset, read.status())) co_return std::nullopt;
+  }
   if (SuggestsLoss(read.status())) damaged.insert(manifest.partition());
   const auto path = co_await manifest.PathTo(offset);
   const int64_t end =
@@ -130,13 +151,6 @@ Future<absl::Status> CheckObjectsExist(const bucket::Manifest manifest,
   }
 }
 
-// Returns the pointer with the deleted records that a restore may bring back.
-v1::TierPointer RestorablePointerOf(const MetadataImage& image, const PartitionId& id) {
-  v1::TierPointer pointer = image.bucket().PointerOf(id);
-  if (pointer.has_kept_start()) pointer.set_log_start(pointer.kept_start());
-  return pointer;
-}
-
 // The leader deletes the objects of an old manifest. So a missing object counts only if the
 // partition still has the same manifest afterwards, or if three manifests in a row lack one.
 Future<ObjectCheck> CheckCurrentObjectsExist(const MetadataImage& image, PartitionId id,
@@ -175,9 +189,11 @@ Future<ObjectCheck> CheckAllObjectsExist(const MetadataImage& image, BucketClien
   }
 }
 
-Future<v1::VerifyBucketResponse> VerifyTiers(const MetadataImage& current, BucketClientSet& session,
-                                             v1::VerifyBucketRequest request,
-                                             std::set<PartitionId>& damaged) {
+Future<absl::StatusOr<v1::VerifyBucketResponse>> VerifyTiers(const MetadataImage& current,
+                                                             const MetadataBarrier& barrier,
+                                                             BucketClientSet& session,
+                                                             v1::VerifyBucketRequest request,
+                                                             std::set<PartitionId>& damaged) {
   const MetadataImage image = current;
   const Clock& clock = session.reads().executor().clock();
   const MonotonicTime deadline = clock.Now() + kVerificationTime;
@@ -202,8 +218,10 @@ Future<v1::VerifyBucketResponse> VerifyTiers(const MetadataImage& current, Bucke
     // A restore needs the root of an empty partition, too, for its offsets.
     do {
       std::optional<Offset> next;
-      if (clock.Now() < deadline && response.problems_size() < kMaxProblemsPerResponse)
-        next = co_await VerifyChunk(current, manifest, name, offset, response, damaged);
+      if (clock.Now() < deadline && response.problems_size() < kMaxProblemsPerResponse) {
+        CO_ASSIGN_OR_RETURN(next, co_await VerifyChunk(current, barrier, manifest, name, offset,
+                                                       response, damaged));
+      }
       // The next request continues here, with the metadata that is current then.
       if (!next) {
         response.mutable_next()->set_topic_id(id.topic.ToBytes());

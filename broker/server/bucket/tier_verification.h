@@ -7,6 +7,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "broker/server/bucket/bucket_client_set.h"
+#include "broker/server/bucket/metadata_barrier.h"
 #include "common/base/executor/future.h"
 #include "common/base/types/ids.h"
 #include "common/data/metadata/image.h"
@@ -21,10 +22,13 @@ namespace conclave::broker {
 // because cached records would hide damaged objects.
 
 // Downloads and checks everything that a restore needs. Adds the partitions with missing or damaged
-// objects to `damaged`.
-Future<v1::VerifyBucketResponse> VerifyTiers(const MetadataImage& current, BucketClientSet& session,
-                                             v1::VerifyBucketRequest request,
-                                             std::set<PartitionId>& damaged);
+// objects to `damaged`. `current` is the metadata that `barrier` waits for. Fails with NOT_READY if
+// an object is missing, and the broker cannot confirm that the cluster still needs it.
+Future<absl::StatusOr<v1::VerifyBucketResponse>> VerifyTiers(const MetadataImage& current,
+                                                             const MetadataBarrier& barrier,
+                                                             BucketClientSet& session,
+                                                             v1::VerifyBucketRequest request,
+                                                             std::set<PartitionId>& damaged);
 
 struct ObjectCheck {
   absl::Status status;

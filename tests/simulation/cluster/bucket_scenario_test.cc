@@ -1,11 +1,11 @@
 #include <algorithm>
 #include <cstdint>
 #include <functional>
-#include <optional>
 #include <string>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "broker/bucket/format/object_name.h"
 #include "broker/log/segments/segment.h"
 #include "broker/partition/replica/partition_reader.h"
 #include "common/base/error/error.h"
@@ -218,6 +218,13 @@ class BucketScenario : public Scenario {
                cluster_.executor(), [](const absl::StatusOr<v1::FetchResponse>&) {});
   }
 
+  // Starts a verification of the bucket. Its answer arrives in `verified_`.
+  void VerifyLater(int broker) {
+    CallMethod(cluster_.transport(), ControlPlane::EndpointTextOf(broker),
+               admin_methods::kVerifyBucket, v1::VerifyBucketRequest(), {}, cluster_.executor(),
+               [this](absl::StatusOr<v1::VerifyBucketResponse> answer) { verified_ = answer; });
+  }
+
   bool BecomesIncomplete() {
     return cluster_.RunUntil(kTimeout, [this] {
       const int active = plane().Active();
@@ -229,6 +236,7 @@ class BucketScenario : public Scenario {
   void WaitForEmptyCaches() { cluster_.RunFor(Duration::Seconds(150)); }
 
   int sent_ = 0;
+  absl::StatusOr<v1::VerifyBucketResponse> verified_;
 };
 
 TEST_P(BucketScenario, AnElectedLogWithAGapAfterTheTierDoesNotDeleteTheTier) {
@@ -444,6 +452,21 @@ TEST_P(BucketScenario, AShortDiskGivesUpTheSegmentsOfADeletedTopicButNotItsTier)
   ExpectConsumerReadsEverything();
 }
 
+TEST_P(BucketScenario, AFetchOfASmallObjectDoesNotWaitForMinBytes) {
+  for (int i = 0; i < 2; ++i) {
+    SendSome();
+    ASSERT_TRUE(cluster_.RunUntil(kTimeout * 4, [this] { return IsOnlyInBucket(); }));
+  }
+  v1::FetchRequest request;
+  request.add_partitions()->set_topic("t");
+  request.set_min_bytes(64 << 10);
+  request.set_max_wait_ms(4'000);
+  const auto begin = cluster_.scheduler().now();
+  const auto response = Ask(cluster_.LeaderOf("t", 0), fetch_methods::kFetch, request);
+  EXPECT_GT(response.value().partitions(0).next_offset(), 0);
+  EXPECT_LT(cluster_.scheduler().now() - begin, Duration::Seconds(1));
+}
+
 TEST_P(BucketScenario, ALateUploadOfAFormerLeaderDoesNotMarkTheBucketAsIncomplete) {
   UploadAndKeep();
   WaitForEmptyCaches();
@@ -491,12 +514,7 @@ TEST_P(BucketScenario, VerifyFindsNoLossInATopicThatIsPurgedMeanwhile) {
   UploadAndKeep();
   cluster_.RunFor(Duration::Seconds(5));
   const int broker = kFirstBroker + 1;
-  std::optional<v1::VerifyBucketResponse> answer;
-  PauseDuringDownload(broker, [&] {
-    CallMethod(cluster_.transport(), ControlPlane::EndpointTextOf(broker),
-               admin_methods::kVerifyBucket, v1::VerifyBucketRequest(), {}, cluster_.executor(),
-               [&](absl::StatusOr<v1::VerifyBucketResponse> found) { answer = found.value(); });
-  });
+  PauseDuringDownload(broker, [&] { VerifyLater(broker); });
   // The broker learns of the purge before the store answers again.
   StopStore();
   plane().Resume(broker);
@@ -505,7 +523,57 @@ TEST_P(BucketScenario, VerifyFindsNoLossInATopicThatIsPurgedMeanwhile) {
   LoseAllRecords();
   plane().bucket().SetFilter(nullptr);
   EXPECT_FALSE(BecomesIncomplete());
-  EXPECT_EQ(answer.value().problems_size(), 0);
+  EXPECT_EQ(verified_.value().problems_size(), 0);
+}
+
+TEST_P(BucketScenario, VerifyFindsNoLossAfterAPauseOfItsBroker) {
+  UploadAndKeep();
+  cluster_.RunFor(Duration::Seconds(5));
+  const int broker = kFirstBroker + 1;
+  PauseDuringDownload(broker, [&] { VerifyLater(broker); });
+  cluster_.CutOff(broker, 0, plane().nodes());
+  DeleteObjectsWithout(broker);
+  // The store answers before the broker gets the new metadata.
+  plane().Resume(broker);
+  cluster_.RunFor(Duration::Seconds(2));
+  plane().wire().HealAll();
+  EXPECT_FALSE(BecomesIncomplete());
+  EXPECT_EQ(verified_.value().problems_size(), 0);
+}
+
+TEST_P(BucketScenario, ABrokerWithOldMetadataRefusesToVerify) {
+  UploadAndKeep();
+  cluster_.RunFor(Duration::Seconds(5));
+  const int broker = kFirstBroker + 1;
+  cluster_.CutOff(broker, 0, plane().nodes());
+  DeleteObjectsWithout(broker);
+  VerifyLater(broker);
+  cluster_.RunFor(Duration::Seconds(11));
+  plane().wire().HealAll();
+  EXPECT_FALSE(BecomesIncomplete());
+  EXPECT_EQ(ErrorCodeOf(verified_.status()), v1::NOT_READY) << verified_.status();
+}
+
+TEST_P(BucketScenario, VerifyFindsALostObjectWhileTheManifestChanges) {
+  UploadAndKeep();
+  DelaySearch();
+  const int leader = cluster_.LeaderOf("t", 0);
+  const int broker = Others(leader).back();
+  PauseDuringDownload(broker, [&] { VerifyLater(broker); });
+  // The broker still finds its old manifest, but no records.
+  const auto objects = plane().bucket().objects();
+  const int64_t generation = PointerOf("t").generation();
+  SendSome();
+  ASSERT_TRUE(
+      cluster_.RunUntil(kTimeout * 2, [&] { return PointerOf("t").generation() != generation; }));
+  plane().bucket().objects().insert(objects.begin(), objects.end());
+  const std::string records = bucket::FolderOf(cluster_.IdOf("t", 0), bucket::ObjectKind::kRecords);
+  std::erase_if(plane().bucket().objects(),
+                [&](const auto& object) { return object.first.starts_with(records); });
+  plane().Resume(broker);
+  EXPECT_TRUE(BecomesIncomplete());
+  cluster_.RunFor(Duration::Seconds(5));
+  EXPECT_GT(verified_.value().problems_size(), 0);
 }
 
 TEST_P(BucketScenario, AnUploadMarksTheBucketAsIncompleteIfTheCurrentManifestIsLost) {
