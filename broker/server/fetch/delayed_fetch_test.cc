@@ -131,6 +131,22 @@ TEST_P(DelayedFetchTest, LaterRecordsDoNotExceedTheLimitOfThePartition) {
   EXPECT_EQ(NextOffsets(*response_), Offsets{2});
 }
 
+TEST_P(DelayedFetchTest, AConsumerThatIsBehindDoesNotWaitForMinBytes) {
+  Append(0, 3);
+  Append(1, 0);
+  v1::FetchRequest request = RequestFor(2);
+  // Whole batches never add up to this size.
+  request.mutable_partitions(0)->set_max_bytes(2 * batch_bytes_ + 1);
+  request.set_min_bytes(2 * batch_bytes_ + 1);
+  Fetch(request);
+  ASSERT_TRUE(response_);
+  EXPECT_EQ(NextOffsets(*response_), (Offsets{2, 0}));
+
+  request.mutable_partitions(0)->set_offset(2);
+  Fetch(request);
+  EXPECT_FALSE(response_);
+}
+
 TEST_P(DelayedFetchTest, ALostLeadershipEndsTheWaitAndReplacesTheRecordsOfThatPartition) {
   for (int i = 0; i < 2; ++i) Append(i, 1);
   v1::FetchRequest request = RequestFor(2);

@@ -103,6 +103,7 @@ void FetchCollector::Update(FetchCursor& cursor, Change change) {
   unpacked_bytes_ += cursor.collected().unpacked_bytes;
   bytes_being_read_ += cursor.bytes_being_read();
   has_error_ = has_error_ || !cursor.collected().error.ok();
+  has_full_partition_ = has_full_partition_ || cursor.MayHaveMore();
   if (cursor.HasResult() && !std::exchange(flags_[cursor.index()].has_result, true)) {
     with_result_.push_back(cursor.index());
   }
@@ -248,6 +249,7 @@ void FetchCollector::FinishResponse() {
   ReleaseUnusedShare();
   bytes_from_files_ = 0;
   has_error_ = false;
+  has_full_partition_ = false;
   patient_until_ = MonotonicTime::Never();
 }
 

@@ -64,7 +64,8 @@ class FetchCollector : private FetchCursor::Owner {
   size_t bytes() const { return bytes_; }
   // Returns true if the next response has records or errors.
   bool HasResult() const { return !with_result_.empty(); }
-  bool has_error() const { return has_error_; }
+  // Returns true if the next response can take no more records of at least one partition.
+  bool has_full_partition() const { return has_full_partition_; }
   // Returns true if the next response can take no more records.
   bool IsFull() const;
   // Returns true if the collector has looked at all partitions that have changed, or if it is full.
@@ -170,6 +171,7 @@ class FetchCollector : private FetchCursor::Owner {
   size_t bytes_from_files_ = 0;
   size_t bytes_being_read_ = 0;
   bool has_error_ = false;
+  bool has_full_partition_ = false;
   // After this time, the next response waits for no further read from the bucket.
   MonotonicTime patient_until_ = MonotonicTime::Never();
   bool ignores_new_records_ = false;

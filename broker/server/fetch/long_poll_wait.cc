@@ -59,7 +59,7 @@ bool LongPollWait::ReserveMemory(const FetchCollector& collector) {
 void LongPollWait::Advance(FetchCollector& collector) {
   executor_.CheckCurrent();
   collector.Step();
-  if (ShareBytes(collector) >= min_bytes_ || collector.IsFull() || collector.has_error() ||
+  if (ShareBytes(collector) >= min_bytes_ || collector.IsFull() || collector.has_full_partition() ||
       !ReserveMemory(collector)) {
     is_ending_ = true;
   }

@@ -46,14 +46,18 @@ def fetches(it):
 def long_polls(it):
     topic = _filled_topic(it)
 
-    def start(offsets, min_bytes=1, max_wait=50000):
+    def start(offsets, min_bytes=1, max_wait=50000, of_partitions=None):
         return it.connect().send("fetch", 17, **fetch_request(
-            it, topic, offsets, max_wait=max_wait, min_bytes=min_bytes))
+            it, topic, offsets, of_partitions, max_wait=max_wait, min_bytes=min_bytes))
 
     it.note("no minimum", start({2: 0}, 0)(20))
     it.note("no partitions", start({})(20))
     it.note("error ends the wait", start({2: 0, 0: 99})(20))
     it.note("time ends the wait", start({1: 0}, 10000, 300)(20))
+    # Whole batches do not add up to this size.
+    limit = len(batch(10, 30, 20)) + 1
+    behind = start({0: 0}, limit, of_partitions={"partition_max_bytes": limit})
+    it.note("a full partition ends the wait", {"waits": behind(20) == SILENT})
     one, two = start({2: 0}), start({2: 0, 1: 1}, len(batch()) + 1)
     it.note("waits for a record", {"waits": one(0.5) == SILENT})
     produce(it, topic, batch(), 2)
