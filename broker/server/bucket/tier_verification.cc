@@ -54,8 +54,9 @@ v1::TierPointer RestorablePointerOf(const MetadataImage& image, const PartitionI
   return pointer;
 }
 
-// Returns true if the manifest in `current` needs the object, too, that a read at `offset` has
-// missed with `error`. The leader deletes the objects that only older manifests need.
+// A read at `offset` has failed with `error`, because an object is missing. Returns true if the
+// manifest in `current` still needs that object. The leader deletes objects that only older
+// manifests need.
 Future<bool> IsStillNeeded(const MetadataImage& current, const bucket::Manifest& manifest,
                            Offset offset, absl::Status error) {
   const v1::TierPointer pointer = RestorablePointerOf(current, manifest.partition());

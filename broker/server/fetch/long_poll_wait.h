@@ -20,8 +20,8 @@ namespace conclave::broker {
 
 // Decides when a long poll is answered: when it has `min_bytes`, after `max_wait_ms`, or when the
 // response can take no more records of a partition. A partition reaches that point at its size
-// limit, at the end of a segment or of an object in the bucket, and after an error. So a consumer
-// that is behind never waits for new records.
+// limit, at the end of a read from the bucket, and after an error. So a consumer that is behind
+// does not wait for new records.
 //
 // In each case the collector first finishes its reads from the files, until shortly before the
 // deadline. Otherwise a client would never get records from a slow disk.
