@@ -71,6 +71,12 @@ bool NamesOldManifest(const MetadataImage& image, const v1::ReportBucketRequest&
   });
 }
 
+// A check of the bucket says nothing about a loss that a broker has reported after the check began.
+bool IsOutdatedCheck(const MetadataImage& image, const v1::ReportBucketRequest& request) {
+  return request.has_is_incomplete() && !request.is_incomplete() &&
+         request.bucket().loss_reports() != image.bucket().record().loss_reports();
+}
+
 // Returns true if the proposal changes the pointer.
 absl::StatusOr<bool> CheckProposal(const MetadataImage& image, const PartitionId& id,
                                    const v1::TierProposal& proposal) {
@@ -110,10 +116,11 @@ absl::StatusOr<Batches> BatchesForReport(const MetadataImage& image, const Repli
     return MakeError(v1::INVALID_REQUEST, "the description of the bucket is incomplete");
   if (request.moves() || request.has_is_incomplete()) {
     if (!is_same) return OtherBucket();
-    if (NamesOldManifest(image, request)) return Batches();
+    if (NamesOldManifest(image, request) || IsOutdatedCheck(image, request)) return Batches();
     v1::BucketRecord changed = image.bucket().record();
     if (request.moves()) changed.set_url(asked.url());
     if (request.has_is_incomplete()) changed.set_is_incomplete(request.is_incomplete());
+    if (request.is_incomplete()) changed.set_loss_reports(changed.loss_reports() + 1);
     return BatchesWithWaitingMoves(image, std::move(changed), now);
   }
   if (asked.quorum_id() != image.history().quorum.ToBytes()) return OtherBucket();

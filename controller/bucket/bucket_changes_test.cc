@@ -1,6 +1,7 @@
 #include "controller/bucket/bucket_changes.h"
 
 #include <cstdint>
+#include <utility>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -45,6 +46,13 @@ class BucketChangesTest : public ::testing::Test {
     for (const v1::MetadataBatch& batch : batches)
       ASSERT_TRUE(image_.Apply({image_.position().index + 1, Term(1)}, batch).ok());
   }
+  void RaiseToCutLevel() {
+    v1::MetadataBatch batch;
+    v1::FeatureLevelRecord& level = *batch.add_records()->mutable_feature_level();
+    level.set_feature_level(kCutLevel);
+    level.set_required_level(kCutLevel);
+    Apply({batch});
+  }
   absl::StatusOr<Batches> Report() {
     const auto change = ReportBucket(image_, reports_, request_, {});
     if (!change.ok()) return change.status();
@@ -76,12 +84,9 @@ TEST_F(BucketChangesTest, RefusesCommitsForAnotherBucket) {
 
 TEST_F(BucketChangesTest, AMissingObjectCountsOnlyIfItsManifestIsCurrent) {
   using namespace metadata_testing;
-  BatchOf upgrade;
-  v1::FeatureLevelRecord& level = *upgrade.Add().mutable_feature_level();
-  level.set_feature_level(kCutLevel);
-  level.set_required_level(kCutLevel);
+  RaiseToCutLevel();
   const PartitionId id = {TopicNumber(1), PartitionIndex(0)};
-  Apply({upgrade.batch(), BatchOf().Register(1).batch()});
+  Apply({BatchOf().Register(1).batch()});
   Apply({BatchOf()
              .Fenced(1, 3, false)
              .Topic(id.topic, "t")
@@ -101,6 +106,24 @@ TEST_F(BucketChangesTest, AMissingObjectCountsOnlyIfItsManifestIsCurrent) {
   manifest = ToTierRecord(id, current);
   Apply(Report().value());
   EXPECT_TRUE(image_.bucket().record().is_incomplete());
+}
+
+TEST_F(BucketChangesTest, ACheckClearsTheMarkOnlyIfNoLossWasReportedMeanwhile) {
+  RaiseToCutLevel();
+  Apply(Report().value());
+  const auto report = [this](v1::BucketRecord seen, bool is_incomplete) {
+    *request_.mutable_bucket() = std::move(seen);
+    request_.set_is_incomplete(is_incomplete);
+    Apply(Report().value());
+    return image_.bucket().record().is_incomplete();
+  };
+  const v1::BucketRecord before_any_loss = image_.bucket().record();
+  ASSERT_TRUE(report(before_any_loss, true));
+  const v1::BucketRecord after_first_loss = image_.bucket().record();
+  ASSERT_TRUE(report(before_any_loss, true));
+
+  EXPECT_TRUE(report(after_first_loss, false));
+  EXPECT_FALSE(report(image_.bucket().record(), false));
 }
 
 TEST_F(BucketChangesTest, RestoresATopicWithMorePartitionsThanOneRequestMayCreate) {

@@ -115,8 +115,8 @@ Future<absl::Status> BucketMaintenance::CheckIncompleteBucket() {
   co_await Delay(environment_.executor, check_time_ * 9);
   const Clock& clock = environment_.executor.clock();
   const MonotonicTime begin = clock.Now();
-  CO_ASSIGN_OR_RETURN(uncached_,
-                      environment_.open(image_.bucket().record().url(), /*is_new=*/false));
+  const v1::BucketRecord checked = image_.bucket().record();
+  CO_ASSIGN_OR_RETURN(uncached_, environment_.open(checked.url(), /*is_new=*/false));
   CO_RETURN_IF_ERROR(co_await bucket::CheckOwner(uncached_->reads(), OwnerIn(image_)));
   absl::Status found = (co_await CheckAllObjectsExist(image_, *uncached_)).status;
   if (found.ok()) found = co_await CheckDamageIsRepaired(image_, *uncached_);
@@ -126,7 +126,7 @@ Future<absl::Status> BucketMaintenance::CheckIncompleteBucket() {
   if (!found.ok())
     co_return MakeError(v1::STORAGE_ERROR, found.message(),
                         ". Run 'conclave bucket verify --repair'");
-  co_return co_await SetIncomplete(image_, reports_, false);
+  co_return co_await SetIncomplete(checked, reports_, false);
 }
 
 Future<absl::Status> BucketMaintenance::Claim() {

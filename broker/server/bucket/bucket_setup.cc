@@ -217,7 +217,7 @@ Future<absl::StatusOr<v1::VerifyBucketResponse>> BucketSetup::Verify(
     for (auto id = damaged.begin(); noted.ok() && id != damaged.end(); ++id)
       noted = co_await StoreDamageNote(client(), *id);
     LOG_IF(WARNING, !noted.ok()) << "cannot note the damage in the bucket: " << Describe(noted);
-    CO_RETURN_IF_ERROR(co_await SetIncomplete(image, environment_.reports, true));
+    CO_RETURN_IF_ERROR(co_await SetIncomplete(image.bucket().record(), environment_.reports, true));
   }
   // An operator may have put back the object for which a rebuild has failed.
   if (request.repairs() && !request.has_position()) damaged.insert(PartitionId());

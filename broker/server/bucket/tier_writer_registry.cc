@@ -19,14 +19,9 @@
 namespace conclave::broker {
 namespace {
 
-// Returns nullopt if the mark is already right, or if the cluster may not change it.
-std::optional<v1::ReportBucketRequest> RequestToMark(const MetadataImage& image,
-                                                     bool is_incomplete) {
-  if (image.feature_level() < kCutLevel || BucketOwnerOf(image) == 0 ||
-      image.bucket().record().is_incomplete() == is_incomplete)
-    return std::nullopt;
+v1::ReportBucketRequest RequestToMark(const v1::BucketRecord& bucket, bool is_incomplete) {
   v1::ReportBucketRequest request;
-  *request.mutable_bucket() = image.bucket().record();
+  *request.mutable_bucket() = bucket;
   request.set_is_incomplete(is_incomplete);
   return request;
 }
@@ -141,20 +136,20 @@ void TierWriterRegistry::Prune() {
   });
 }
 
-Future<absl::Status> SetIncomplete(const MetadataImage& image, BucketReporter& reports,
+Future<absl::Status> SetIncomplete(const v1::BucketRecord& bucket, BucketReporter& reports,
                                    bool is_incomplete) {
-  auto request = RequestToMark(image, is_incomplete);
-  if (!request) co_return absl::OkStatus();
-  co_return co_await reports.Report(*std::move(request));
+  return reports.Report(RequestToMark(bucket, is_incomplete));
 }
 
 Future<absl::Status> ReportLoss(const MetadataImage& image, BucketReporter& reports,
                                 absl::Status error, std::optional<v1::TierRecord> manifest) {
-  auto request = RequestToMark(image, /*is_incomplete=*/true);
-  if (!request) co_return absl::OkStatus();
+  if (image.feature_level() < kCutLevel || BucketOwnerOf(image) == 0 ||
+      image.bucket().record().is_incomplete())
+    co_return absl::OkStatus();
   LOG(WARNING) << "tells the controller that the bucket may lack objects: " << Describe(error);
-  if (manifest) *request->add_tiers() = *std::move(manifest);
-  co_return co_await reports.Report(*std::move(request));
+  v1::ReportBucketRequest request = RequestToMark(image.bucket().record(), /*is_incomplete=*/true);
+  if (manifest) *request.add_tiers() = *std::move(manifest);
+  co_return co_await reports.Report(std::move(request));
 }
 
 bool SuggestsLoss(const absl::Status& error) {

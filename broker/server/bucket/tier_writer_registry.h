@@ -92,13 +92,16 @@ class TierWriterRegistry {
 // BucketOwnerOf().
 bucket::Owner OwnerIn(const MetadataImage& image);
 
-// Sets v1::BucketRecord.is_incomplete, if the feature level allows it. The references must outlive
-// the future.
-Future<absl::Status> SetIncomplete(const MetadataImage& image, BucketReporter& reports,
+// Asks the controller to set v1::BucketRecord.is_incomplete, which needs the feature level
+// kCutLevel. To clear the mark, pass the `bucket` from the time when the check began: the
+// controller keeps the mark if a broker has reported a loss since. `reports` must outlive the
+// future.
+Future<absl::Status> SetIncomplete(const v1::BucketRecord& bucket, BucketReporter& reports,
                                    bool is_incomplete);
 
 // Logs `error`, and asks the controller to mark the bucket as incomplete. If `manifest` is given,
-// the controller does that only while this manifest is current. The references must outlive the
+// the controller does that only while this manifest is current. Does nothing while the bucket has
+// the mark, so use it for work that is repeated after an error. The references must outlive the
 // future.
 Future<absl::Status> ReportLoss(const MetadataImage& image, BucketReporter& reports,
                                 absl::Status error, std::optional<v1::TierRecord> manifest);

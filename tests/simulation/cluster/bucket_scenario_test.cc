@@ -2,6 +2,7 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <utility>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
@@ -225,17 +226,39 @@ class BucketScenario : public Scenario {
                [this](absl::StatusOr<v1::VerifyBucketResponse> answer) { verified_ = answer; });
   }
 
-  bool BecomesIncomplete() {
-    return cluster_.RunUntil(kTimeout, [this] {
+  bool WaitForMark(bool is_incomplete) {
+    return cluster_.RunUntil(kTimeout, [&] {
       const int active = plane().Active();
-      return active >= 0 && plane().ImageOf(active).bucket().record().is_incomplete();
+      return active >= 0 &&
+             plane().ImageOf(active).bucket().record().is_incomplete() == is_incomplete;
     });
+  }
+  bool BecomesIncomplete() { return WaitForMark(true); }
+  bool BecomesComplete() { return WaitForMark(false); }
+
+  // Removes the records from the bucket until it is marked as incomplete, and then puts them back.
+  // Returns when the first broker's check has sent its last request, which lists the damage notes.
+  // The store refuses all later listings of these notes.
+  void RunCheckAfterLoss() {
+    SendSome();
+    ASSERT_TRUE(cluster_.RunUntil(kTimeout * 4, [this] { return IsOnlyInBucket(); }));
+    const auto objects = plane().bucket().objects();
+    LoseAllRecords();
+    ASSERT_TRUE(BecomesIncomplete());
+    plane().bucket().SetFilter([this](const bucket::BucketRequest& request) {
+      return request.key == "damaged" && std::exchange(has_listed_notes_, true)
+                 ? bucket::BucketError(bucket::Failure::kUnavailable, "the store is busy")
+                 : absl::OkStatus();
+    });
+    plane().bucket().objects().insert(objects.begin(), objects.end());
+    ASSERT_TRUE(cluster_.RunUntil(kTimeout, [this] { return has_listed_notes_; }));
   }
 
   // Waits until the sweeps have ended, and the brokers' caches have dropped the manifest.
   void WaitForEmptyCaches() { cluster_.RunFor(Duration::Seconds(150)); }
 
   int sent_ = 0;
+  bool has_listed_notes_ = false;
   absl::StatusOr<v1::VerifyBucketResponse> verified_;
 };
 
@@ -599,6 +622,33 @@ TEST_P(BucketScenario, TheSearchMarksTheBucketAsIncompleteIfTheCurrentManifestIs
   WaitForEmptyCaches();
   LoseRoot();
   EXPECT_TRUE(BecomesIncomplete());
+}
+
+TEST_P(BucketScenario, ALateCheckDoesNotClearTheMarkOfANewerLoss) {
+  ASSERT_NO_FATAL_FAILURE(RunCheckAfterLoss());
+  plane().Pause(kFirstBroker);
+  plane().bucket().SetFilter(nullptr);
+  ASSERT_TRUE(BecomesComplete());
+  LoseAllRecords();
+  ASSERT_TRUE(BecomesIncomplete());
+  plane().Resume(kFirstBroker);
+  EXPECT_FALSE(BecomesComplete());
+}
+
+TEST_P(BucketScenario, ARunningCheckDoesNotClearTheMarkAfterVerifyHasFoundDamage) {
+  ASSERT_NO_FATAL_FAILURE(RunCheckAfterLoss());
+  plane().Pause(kFirstBroker);
+  const std::string records = bucket::FolderOf(cluster_.IdOf("t", 0), bucket::ObjectKind::kRecords);
+  for (auto& [key, bytes] : plane().bucket().objects()) {
+    if (key.starts_with(records)) bytes[100] ^= 1;
+  }
+  cluster_.RunFor(Duration::Seconds(10));
+  VerifyLater(kFirstBroker + 1);
+  cluster_.RunFor(Duration::Seconds(10));
+  ASSERT_GT(verified_.value().problems_size(), 0);
+  plane().bucket().SetFilter(nullptr);
+  plane().Resume(kFirstBroker);
+  EXPECT_FALSE(BecomesComplete());
 }
 
 TEST_P(BucketScenario, HealthNamesTheBucketIfAFollowerSetsRecordsAsideBecauseOfIt) {
