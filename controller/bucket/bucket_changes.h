@@ -21,8 +21,8 @@ absl::StatusOr<Change<v1::CommitTiersResponse>> CommitTiers(const MetadataImage&
                                                             const v1::CommitTiersRequest& request,
                                                             Now now);
 
-// Stores what a broker reports: a new bucket, a new ownership claim, a restore, a loss or its end,
-// or that the objects of purged topics are deleted. It is safe to repeat a request.
+// Stores what a broker reports: a new bucket, a new ownership claim, a restore, whether the bucket
+// lacks objects, or that the objects of purged topics are deleted. It is safe to repeat a request.
 absl::StatusOr<Change<v1::ReportBucketResponse>> ReportBucket(
     const MetadataImage& image, const ReplicaReports& reports,
     const v1::ReportBucketRequest& request, Now now);

@@ -236,7 +236,7 @@ class BucketScenario : public Scenario {
   bool BecomesIncomplete() { return WaitForMark(true); }
   bool BecomesComplete() { return WaitForMark(false); }
 
-  // Removes the records from the bucket until it is marked as incomplete, and then puts them back.
+  // Removes the records from the bucket, waits until it is marked as incomplete, and restores them.
   // Returns when the first broker's check has sent its last request, which lists the damage notes.
   // The store refuses all later listings of these notes.
   void RunCheckAfterLoss() {
