@@ -1,7 +1,6 @@
 #include "broker/replication/follower_replica.h"
 
 #include <algorithm>
-#include <utility>
 
 #include "common/base/error/error.h"
 
@@ -79,7 +78,6 @@ FollowerReplica::Next FollowerReplica::OnBeginAt(FetchSession session, LeaderEpo
     return OnDivergence(session, leader_epoch, {kNoEpoch, begin.first_batch});
   }
   open_ = false;
-  is_resetting_ = true;
   log_.BeginReset(begin.first_batch, producers, begin.epoch_before);
   return Truncating{};
 }
@@ -104,9 +102,9 @@ FollowerReplica::Next FollowerReplica::OnDivergence(FetchSession session, Leader
   return Truncating{};
 }
 
-void FollowerReplica::OnTruncated(const absl::Status& result) {
+void FollowerReplica::OnTruncated() {
   // The leader deletes only committed records, so everything below its log start is committed.
-  if (std::exchange(is_resetting_, false) && result.ok()) high_watermark_ = log_.position().end;
+  high_watermark_ = std::max(high_watermark_, log_.local_start());
   // The log is truncated below the high watermark only if the leader lacks committed records, for
   // example after an unclean election. The next records at these offsets are not committed yet.
   high_watermark_ = std::min(high_watermark_, log_.position().end);

@@ -27,6 +27,9 @@ class FollowerLog {
   virtual EpochEnd EndOfEpoch(LeaderEpoch epoch) const = 0;
   // The first offset that clients can read. It is durable.
   virtual Offset log_start() const = 0;
+  // The first offset on this disk. It is greater than log_start() if earlier records are only in
+  // the bucket.
+  virtual Offset local_start() const { return log_start(); }
   // Returns the offset from which this disk keeps all records, even uploaded ones. It has a value
   // only while tiered storage is being disabled.
   virtual std::optional<Offset> kept_start() const { return std::nullopt; }
@@ -135,8 +138,9 @@ class FollowerReplica {
   Next OnBeginAt(FetchSession session, LeaderEpoch leader_epoch, const BeginAt& begin,
                  const v1::RememberedProducers& producers);
   Next OnRefused(FetchSession session, LeaderEpoch leader_epoch, const absl::Status& why);
-  // Reports the result of the truncation or the reset.
-  void OnTruncated(const absl::Status& result);
+  // Reports that the truncation or the reset has ended. Call it after an error, too, because an
+  // interrupted operation may have changed the offsets of the log.
+  void OnTruncated();
 
   // Sets the offset below which this log needs no tombstone, for the next acknowledgement. The
   // value lasts until the end of the fetch session.
@@ -172,7 +176,6 @@ class FollowerReplica {
   FetchSession session_;
   bool open_ = false;  // True if the position was reported and the session has not stopped.
   bool agreed_ = false;
-  bool is_resetting_ = false;
   bool requested_full_copy_ = false;  // True if this session has asked for a full copy.
   Offset high_watermark_;
   FollowerLog& log_;

@@ -88,7 +88,7 @@ TEST_F(FollowerReplicaTest, ResetsALogThatHasMissedTombstones) {
   FollowerReplica follower = Make("333", 3);
   FollowerReplica::BeginAt begin{.first_batch = Offset(0), .tombstones_removed_below = Offset(4)};
   follower.OnBeginAt(follower.Begin().session, LeaderEpoch(5), begin, {});
-  follower.OnTruncated(absl::OkStatus());
+  follower.OnTruncated();
   EXPECT_EQ(log_.epochs, "");
   EXPECT_EQ(follower.high_watermark(), Offset(0));
   FollowerReplica::Data data = Data("3", 9);
@@ -133,7 +133,7 @@ TEST_F(FollowerReplicaTest, R14_TruncatesToTheSmallerEndOfTheEpochAndAsksAgain) 
   ASSERT_TRUE(std::holds_alternative<FollowerReplica::Truncating>(next));
   follower.OnData(FetchSession(8), LeaderEpoch(5), Data("5", 3));
   EXPECT_FALSE(follower.TakeAck());
-  follower.OnTruncated(absl::OkStatus());
+  follower.OnTruncated();
   EXPECT_EQ(follower.Begin().session, FetchSession(9));
   EXPECT_EQ(log_.epochs, "333");
   EXPECT_EQ(follower.high_watermark(), Offset(2));
@@ -147,7 +147,7 @@ TEST_F(FollowerReplicaTest, R16_TheHighWatermarkAdvancesOnlyAfterTheLogsAgree) {
   follower.OnData(FetchSession(7), LeaderEpoch(5), Data("", 4));
   EXPECT_EQ(follower.high_watermark(), Offset(2));
   follower.OnDivergence(FetchSession(8), LeaderEpoch(5), {LeaderEpoch(3), Offset(3)});
-  follower.OnTruncated(absl::OkStatus());
+  follower.OnTruncated();
   follower.Begin();
   EXPECT_EQ(log_.epochs, "33");
   EXPECT_EQ(follower.high_watermark(), Offset(2));
@@ -243,7 +243,7 @@ TEST_F(FollowerReplicaTest, ALogThatEndsBeforeTheLeadersStartIsReset) {
   producers.add_producers()->set_id(7);
   const auto next = follower.OnBeginAt(FetchSession(8), LeaderEpoch(5), {Offset(9)}, producers);
   ASSERT_TRUE(std::holds_alternative<FollowerReplica::Truncating>(next));
-  follower.OnTruncated(absl::OkStatus());
+  follower.OnTruncated();
   EXPECT_EQ(follower.Begin().log.end, Offset(9));
   EXPECT_EQ(follower.high_watermark(), Offset(9));
   EXPECT_EQ(log_.start, Offset(9));
@@ -256,7 +256,7 @@ TEST_F(FollowerReplicaTest, CommittedRecordsAfterTheStartOfAnUncleanLeaderAreTru
   const FollowerReplica::BeginAt begin{Offset(3), Offset(3),
                                        /*tombstones_removed_below=*/Offset(4)};
   follower.OnBeginAt(follower.Begin().session, LeaderEpoch(5), begin, {});
-  follower.OnTruncated(absl::OkStatus());
+  follower.OnTruncated();
   EXPECT_EQ(log_.position().end, Offset(0));
   follower.OnBeginAt(follower.Begin().session, LeaderEpoch(5), begin, {});
   EXPECT_EQ(log_.start, Offset(3));
@@ -268,7 +268,7 @@ TEST_F(FollowerReplicaTest, CommittedRecordsAfterTheTierOfAnUncleanLeaderAreTrun
   const FollowerReplica::BeginAt begin{Offset(3), Offset(0), Offset(0), LeaderEpoch(5)};
   EXPECT_TRUE(std::holds_alternative<FollowerReplica::Truncating>(
       follower.OnBeginAt(FetchSession(8), LeaderEpoch(5), begin, {})));
-  follower.OnTruncated(absl::OkStatus());
+  follower.OnTruncated();
   EXPECT_EQ(log_.epochs, "");
   follower.Begin();
   follower.OnBeginAt(FetchSession(9), LeaderEpoch(5), begin, {});
@@ -282,7 +282,7 @@ TEST_F(FollowerReplicaTest, ALogThatHasLostRecordsIsReplacedAfterTheLeaderAgrees
   // A message of a session that did not ask for a full copy.
   EXPECT_TRUE(std::holds_alternative<FollowerReplica::Truncating>(
       follower.OnBeginAt(FetchSession(8), LeaderEpoch(5), {Offset(0)}, {})));
-  follower.OnTruncated(absl::OkStatus());
+  follower.OnTruncated();
   log_.epochs = "1122";
   const auto position = follower.Begin();
   EXPECT_TRUE(position.needs_full_copy);

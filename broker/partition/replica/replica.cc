@@ -185,13 +185,13 @@ void Replica::Truncate(PendingTruncation truncation) {
 }
 
 void Replica::FinishTruncation(const absl::Status& result) {
-  // A log is reset only to an offset below which all records are committed.
-  if (truncation_->is_reset() && result.ok()) high_watermark_ = log_->log_end();
   truncation_.reset();
   // A damaged log is replaced as a whole.
   NoteDamage(result);
-  high_watermark_ = std::min(high_watermark_, log_->log_end());
-  if (follower_ != nullptr) follower_->OnTruncated(result);
+  // A log is reset only to an offset below which all records are committed. A reset that a full
+  // disk has interrupted has moved the log start, too.
+  high_watermark_ = std::max(std::min(high_watermark_, log_->log_end()), log_->log_start());
+  if (follower_ != nullptr) follower_->OnTruncated();
   watchers_.MarkChanged();
 }
 

@@ -150,6 +150,7 @@ std::string DataInvariants::Compare(int node, const broker::Replica& replica, Se
   const bool has_moved = std::exchange(seen.log_start, start) < start;
   if (std::string broken = CheckLogStart(node, replica, has_moved); !broken.empty()) return broken;
   const Offset high_watermark = replica.high_watermark();
+  if (high_watermark < start) return "high watermark is less than the log start " + ToString(start);
   if (high_watermark == seen.high_watermark) return "";
   if (high_watermark < seen.high_watermark) {
     return "high watermark fell from " + ToString(seen.high_watermark) + " to " +

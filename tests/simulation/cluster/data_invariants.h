@@ -26,7 +26,7 @@ namespace conclave::cluster_sim {
 // changed, and sometimes everything.
 // - An epoch has one leader.
 // - The high watermark of a replica does not fall while its process runs, and nothing below it is
-//   truncated.
+//   truncated. It is never less than the log start.
 // - Below their high watermarks, all replicas have the same batches at the same offsets. For
 // batches
 //   that compaction has changed, the rules of CompactedHistory apply instead.

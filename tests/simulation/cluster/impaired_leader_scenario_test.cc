@@ -218,6 +218,28 @@ TEST_P(ImpairedLeaderScenario, AFollowerWithAFullDiskStillDeletesOldRecords) {
   EXPECT_EQ(plane().FindReplica(full, cluster_.IdOf("t", 0))->log().log_start(), Offset(2));
 }
 
+// An interrupted reset counts as completed, so the high watermark must move with the log start.
+TEST_P(ImpairedLeaderScenario, AFullDiskInterruptsTheResetOfAFollower) {
+  const int leader = cluster_.LeaderOf("t", 0);
+  const int full = Others(leader).front();
+  const broker::Replica& replica = *plane().FindReplica(full, cluster_.IdOf("t", 0));
+  uint64_t capacity = plane().DiskOf(full).used_bytes();
+  plane().DiskOf(full).SetCapacity(capacity);
+  for (const char* value : {"a", "b", "c"}) SendAndWait(leader, value);
+  cluster_.DeleteRecords("t", 0, Offset(2), [](const auto&, const auto&) {});
+  cluster_.RunFor(Duration::Seconds(5));
+  // The disk grows until it has room for the marker file of the reset, but not for the other files.
+  for (int i = 0; i < 100 && !replica.log().IsInterrupted(); ++i) {
+    plane().DiskOf(full).SetCapacity(capacity += 16);
+    cluster_.RunUntil(Duration::Seconds(5), [&] { return replica.log().IsInterrupted(); });
+  }
+  ASSERT_TRUE(replica.log().IsInterrupted());
+  EXPECT_EQ(replica.log().log_start(), Offset(2));
+  EXPECT_EQ(replica.high_watermark(), Offset(2));
+  FreeDisk(full);
+  EXPECT_TRUE(cluster_.RunUntil(kTimeout, [&] { return replica.high_watermark() == Offset(3); }));
+}
+
 TEST_P(ImpairedLeaderScenario, NoLeadershipMovesIfAllDisksAreFull) {
   cluster_.RunFor(Duration::Seconds(10));
   for (int broker = kFirstBroker; broker < plane().nodes(); ++broker) {

@@ -347,7 +347,7 @@ class World {
 
   void Follow(Broker& broker, const FollowerReplica::Next& next) {
     if (std::holds_alternative<FollowerReplica::Truncating>(next)) {
-      broker.follower->OnTruncated(absl::OkStatus());
+      broker.follower->OnTruncated();
       SendPosition(broker, broker.follower->Begin());
     } else if (std::holds_alternative<FollowerReplica::Stopped>(next)) {
       RetryLater(broker);
