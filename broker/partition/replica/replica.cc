@@ -188,8 +188,8 @@ void Replica::FinishTruncation(const absl::Status& result) {
   truncation_.reset();
   // A damaged log is replaced as a whole.
   NoteDamage(result);
-  // A log is reset only to an offset below which all records are committed. A reset that a full
-  // disk has interrupted has moved the log start, too.
+  // All records below the log start are committed, so the high watermark is never less than it.
+  // The log start may have moved even if the operation has failed because the disk is full.
   high_watermark_ = std::max(std::min(high_watermark_, log_->log_end()), log_->log_start());
   if (follower_ != nullptr) follower_->OnTruncated();
   watchers_.MarkChanged();

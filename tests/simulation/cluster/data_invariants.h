@@ -26,10 +26,9 @@ namespace conclave::cluster_sim {
 // changed, and sometimes everything.
 // - An epoch has one leader.
 // - The high watermark of a replica does not fall while its process runs, and nothing below it is
-//   truncated. It is never less than the log start.
+//   truncated. The high watermark is never less than the log start offset.
 // - Below their high watermarks, all replicas have the same batches at the same offsets. For
-// batches
-//   that compaction has changed, the rules of CompactedHistory apply instead.
+//   batches that compaction has changed, the rules of CompactedHistory apply instead.
 // - With a bucket, a record leaves a disk only after its upload, unless the topic has retention.
 // - A record that was acknowledged with acks=all is synced on as many disks as the minimum ISR
 //   requires (with flush.policy=fsync).

@@ -218,7 +218,8 @@ TEST_P(ImpairedLeaderScenario, AFollowerWithAFullDiskStillDeletesOldRecords) {
   EXPECT_EQ(plane().FindReplica(full, cluster_.IdOf("t", 0))->log().log_start(), Offset(2));
 }
 
-// An interrupted reset counts as completed, so the high watermark must move with the log start.
+// A follower deletes its outdated log, but has no disk space to create the new one. Its log start
+// offset has already moved then, so its high watermark must move, too.
 TEST_P(ImpairedLeaderScenario, AFullDiskInterruptsTheResetOfAFollower) {
   const int leader = cluster_.LeaderOf("t", 0);
   const int full = Others(leader).front();
@@ -228,7 +229,7 @@ TEST_P(ImpairedLeaderScenario, AFullDiskInterruptsTheResetOfAFollower) {
   for (const char* value : {"a", "b", "c"}) SendAndWait(leader, value);
   cluster_.DeleteRecords("t", 0, Offset(2), [](const auto&, const auto&) {});
   cluster_.RunFor(Duration::Seconds(5));
-  // The disk grows until it has room for the marker file of the reset, but not for the other files.
+  // Add disk space in small steps, until the follower can begin the reset but cannot finish it.
   for (int i = 0; i < 100 && !replica.log().IsInterrupted(); ++i) {
     plane().DiskOf(full).SetCapacity(capacity += 16);
     cluster_.RunUntil(Duration::Seconds(5), [&] { return replica.log().IsInterrupted(); });
