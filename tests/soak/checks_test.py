@@ -6,6 +6,7 @@ import random
 import sys
 import types
 import unittest
+from pathlib import Path
 
 ROOT = os.path.join(os.environ["TEST_SRCDIR"], os.environ["TEST_WORKSPACE"])
 sys.path.insert(0, os.path.join(ROOT, "tests/integration"))
@@ -20,6 +21,7 @@ from checks.progress import LIMIT_S, Progress  # noqa: E402
 from checks.single_fault import Observation, Observer, SingleFaultCheck  # noqa: E402
 from deck import Deck  # noqa: E402
 from journal import Journal  # noqa: E402
+from machines.load import MachineLoad  # noqa: E402
 from machines.system import CommandFailed  # noqa: E402
 
 BROKER = types.SimpleNamespace(role="broker", id=1)
@@ -149,9 +151,38 @@ class TimedChecksTest(unittest.TestCase):
                               (lambda time: time * (time % 100), False)):
             growth = Growth(self.journal)
             for self.time in range(0, 1800, 2):
-                growth.add("broker-1", 7, {"memory": memory(self.time), "files": 50, "threads": 40})
+                growth.add("broker-1", 7, set(), memory=memory(self.time), threads=40, paths=["/dev/null"])
             growth.check()
             self.assertEqual(self.take_failures(), ["growth"] * fails)
+
+    def test_more_open_files_are_a_leak_unless_they_are_segments_of_a_topic_in_use(self):
+        for pattern, kind in (("/disk1/used-0/{:020}.log", None), ("/disk1/used~HOV-y3-0/{:020}.timeindex", None),
+                              ("/disk1/purged-0/{:020}.log", "purged-N/N.log"), ("/disk1/used-0/0.log", "used-N/N.log"),
+                              ("/disk1/used-0/{:020}.log (deleted)", "used-N/N.log (deleted)"),
+                              ("socket:[{}]", "socket:[N]")):
+            growth = Growth(self.journal)
+            for self.time in range(0, 1800, 5):
+                growth.add("broker-1", 7, {"used"}, memory=50, threads=40,
+                           paths=[pattern.format(it) for it in range(self.time // 25)])
+            growth.check()
+            self.assertEqual([text.partition("first one: ")[2] for _, _, text in self.journal.failures],
+                             [f"{{'{kind}': 45}}."] if kind else [])
+            self.take_failures()
+
+    def test_the_load_names_the_processes_that_were_busy_since_the_last_description(self):
+        proc = Path(os.environ["TEST_TMPDIR"]) / "proc"
+
+        def write(machine, processes):
+            for pid, (name, ticks) in processes.items():
+                (proc / str(pid)).mkdir(parents=True, exist_ok=True)
+                (proc / str(pid) / "stat").write_text(f"{pid} ({name}) S {'0 ' * 10}{ticks} {ticks} 999 999\n")
+            (proc / "stat").write_text(f"cpu  {machine} 0 0\n")
+
+        write("500 0 0 500 0 0 0 0", {7: ("conclave-broker", 10), 8: ("idle", 200)})
+        load = MachineLoad(proc)
+        write("1100 50 100 650 50 0 0 50", {7: ("conclave-broker", 60), 9: ("a (new) one", 250)})
+        self.assertRegex(load.describe({7: "broker-1"}),
+                         r"were 80% busy, .* taken 5% of .* were a \(new\) one \(9\) 50%, broker-1 10%\.$")
 
     def test_a_cluster_whose_clients_keep_failing_must_not_be_healthy(self):
         def fail(*_, **__):

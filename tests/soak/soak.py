@@ -20,12 +20,14 @@ from clients.driver import Driver
 from clients.libraries import LIBRARIES
 from machines.cluster import Cluster
 from machines.disk import Disk
+from machines.load import MachineLoad
 from machines.network import Network
 from machines.store import DirectoryStore, MinioStore
 from machines.system import CommandFailed
 from rounds import Rounds
 
 _EPISODES_AT_ONCE = 3
+_MEASUREMENT_INTERVAL_S = 5
 
 _SHORT_DEMOTIONS = "broker.demotion.recovery.ms=10s"
 
@@ -63,15 +65,25 @@ class Soak:
     def run(self):
         """Returns at the end, or at the first failure."""
         work = self.spawn(self._work)
+        load, next_measurement = MachineLoad(), _MEASUREMENT_INTERVAL_S
         while work.is_alive() and (self._options.keep_going or not self._has_decisive_failure()):
             work.join(2)
             self.progress.check()
-            for node in self.nodes():
-                if usage := node.usage():
-                    self.growth.add(node.name, *usage)
+            if self.journal.now() >= next_measurement:
+                self._measure(load)
+                next_measurement = self.journal.now() + _MEASUREMENT_INTERVAL_S
         self.growth.check()
         if not self.journal.failures:
             check_completeness(self.journal, self.seconds, self._options.workloads, self._options.faults)
+
+    def _measure(self, load):
+        names = {}
+        for node in self.nodes():
+            if measured := node.usage():
+                pid, usage = measured
+                names[pid] = node.name
+                self.growth.add(node.name, pid, {it.name for it in self.topics()}, **usage)
+        self.journal.note(load.describe(names))
 
     def _has_decisive_failure(self):
         """A client may fail because of the planted bug before the soak has found the lost record."""

@@ -2,6 +2,8 @@
 
 import collections
 
+from checks.open_files import count_by_kind
+
 # Caches fill during the first minutes of a process.
 _WARM_UP_S = 300
 _MINIMUM_LIFETIME_S = 780
@@ -17,7 +19,10 @@ class Growth:
         # For each pair of node and process id, the pairs of time and usage.
         self.samples = collections.defaultdict(list)
 
-    def add(self, node, pid, usage):
+    def add(self, node, pid, topics, memory, threads, paths):
+        """`topics` are the names of the topics that the workloads use now. `paths` are the node's open files."""
+        kinds = count_by_kind(paths, topics)
+        usage = {"memory": memory, "threads": threads, "files": kinds.total(), "kinds of files": kinds}
         self.samples[node, pid].append((self._journal.now(), usage))
 
     def check(self):
@@ -32,9 +37,11 @@ class Growth:
         size = len(usages) // _PARTS
         for resource, step in _STEPS.items():
             # Faults and workloads cause peaks, but only a leak raises the lowest values.
-            floors = [round(min(usage[resource] for usage in usages[part * size:][:size]))
-                      for part in range(_PARTS)]
+            lowest = [min(usages[part * size:][:size], key=lambda it: it[resource]) for part in range(_PARTS)]
+            floors = [round(it[resource]) for it in lowest]
             text = f"The lowest use of {resource} in each quarter of the lifetime of {node} was {floors}."
+            if resource == "files" and (added := lowest[-1]["kinds of files"] - lowest[0]["kinds of files"]):
+                text += f" The last quarter had more of these files than the first one: {dict(added.most_common(5))}."
             self._journal.note(text)
             if all(later - earlier >= step for earlier, later in zip(floors, floors[1:])):
                 self._journal.fail("growth", text)

@@ -102,16 +102,20 @@ class Node:
             file.write(struct.pack("q", seconds))
 
     def usage(self):
-        """Returns the process id and what the process uses, or None if it does not run."""
+        """Returns the process id and what the process uses, or None if it does not run. The memory is in MiB,
+        and "paths" has the target of each file descriptor."""
         if self._process is None or self._process.returncode is not None:
             return None
         pid = self._process.pid
         try:
             with open(f"/proc/{pid}/status", encoding="ascii") as file:
                 status = dict(line.split(":", 1) for line in file)
-            return pid, {"memory": int(status["RssAnon"].split()[0]) / 1024,
-                         "files": len(os.listdir(f"/proc/{pid}/fd")),
-                         "threads": int(status["Threads"])}
+            # A call of readlink() for each descriptor would wait for Python's global lock each time.
+            paths = subprocess.run(["find", f"/proc/{pid}/fd", "-type", "l", "-printf", r"%l\n"], text=True,
+                                   capture_output=True, check=False).stdout.splitlines()
+            usage = {"memory": int(status["RssAnon"].split()[0]) / 1024, "threads": int(status["Threads"]), "paths": paths}
+            # A process that ends meanwhile closes its files.
+            return (pid, usage) if os.listdir(f"/proc/{pid}/fd") else None
         except (FileNotFoundError, ProcessLookupError, KeyError):  # The process has just ended.
             return None
 
