@@ -114,8 +114,8 @@ class Node:
             paths = subprocess.run(["find", f"/proc/{pid}/fd", "-type", "l", "-printf", r"%l\n"], text=True,
                                    capture_output=True, check=False).stdout.splitlines()
             usage = {"memory": int(status["RssAnon"].split()[0]) / 1024, "threads": int(status["Threads"]), "paths": paths}
-            # A process that ends meanwhile closes its files.
-            return (pid, usage) if os.listdir(f"/proc/{pid}/fd") else None
+            # The list is incomplete if the process has ended meanwhile, and empty if `find` has failed.
+            return (pid, usage) if paths and os.listdir(f"/proc/{pid}/fd") else None
         except (FileNotFoundError, ProcessLookupError, KeyError):  # The process has just ended.
             return None
 
