@@ -177,6 +177,9 @@ class AttackedCluster(unittest.TestCase):
         while unsent:
             size = min(client.local_flow_control_window(stream), client.max_outbound_frame_size)
             if size <= 0:
+                # The server grants no further bytes for a stream that it has ended.
+                if client.streams[stream].closed:
+                    raise h2.exceptions.StreamClosedError(stream)
                 self.receive(connection, client)
                 continue
             client.send_data(stream, bytes(unsent[:size]))
