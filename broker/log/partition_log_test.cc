@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <cstdint>
 #include <cstdlib>
 #include <memory>
 #include <string>
@@ -707,8 +708,8 @@ TEST(PartitionLogTest, ACopyDoesNotRenewTheRetentionOfOldRecords) {
             Offset(150));
 }
 
-TEST(PartitionLogTest, ASegmentThatBeginsFarInTheFutureEndsAfterARestart) {
-  for (const int64_t ahead_ms : {int64_t{1000}, kNowMs * 999}) {
+TEST(PartitionLogTest, ASegmentThatBeginsFarFromNowEndsAfterARestart) {
+  for (const int64_t ahead_ms : {int64_t{1000}, kNowMs * 999, INT64_MIN}) {
     FaultFileSystem fs(8);
     auto log = Open(fs, LogConfig());
     const Buffer run =
@@ -716,7 +717,7 @@ TEST(PartitionLogTest, ASegmentThatBeginsFarInTheFutureEndsAfterARestart) {
     ASSERT_TRUE(log->AppendAsFollower(run, *CheckBatchRun(run), kNow).ok());
     EXPECT_FALSE(log->RollIfAged(kNow));
     log.reset();
-    EXPECT_EQ(Open(fs, LogConfig())->RollIfAged(kNow), ahead_ms > 1000);
+    EXPECT_EQ(Open(fs, LogConfig())->RollIfAged(kNow), ahead_ms != 1000);
   }
 }
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <cstdlib>
 #include <optional>
 
 namespace conclave::log {
@@ -33,7 +32,9 @@ bool HasNewestSegmentAge(const LogFiles& log, Duration age, WallTime now) {
   const int64_t since = log.active_since ? log.active_since->unix_millis() : *first;
   // A wrong timestamp or a corrected clock can put the beginning far into the future. The age is
   // unknown then, and the segment ends, because it might otherwise stay open for years.
-  return std::abs(now.unix_millis() - since) >= age.milliseconds();
+  // `since` can have any value, so a subtraction with it could overflow.
+  return since <= now.unix_millis() - age.milliseconds() ||
+         since >= now.unix_millis() + age.milliseconds();
 }
 
 }  // namespace
