@@ -74,6 +74,22 @@ TEST_F(LogReaderTest, ALastBatchThatClaimsTooManyOffsetsDoesNotExtendAClosedLog)
   EXPECT_EQ(damage->first_missing, Offset(100));
 }
 
+// An operator removes surplus segments, so these must never have the only copy of a record.
+TEST_F(LogReaderTest, ABatchThatClaimsTooManyOffsetsDoesNotMakeLaterSegmentsSurplus) {
+  for (int i = 0; i < 2; ++i) {
+    log_->Roll();
+    ASSERT_TRUE(log_->MaintainNow().ok());
+    log_testing::Append(*log_, {});
+  }
+  ASSERT_TRUE(log_->Close().ok());
+  fs_.FlipBits(log_testing::PathOf(Offset(100), ".log"), kInLastOffsetDelta);
+  const auto damage = DamageOf(
+      log_testing::TryOpen(fs_, log_->config(), Offset(102), /*clean_stop=*/true).status());
+  ASSERT_TRUE(damage);
+  EXPECT_EQ(damage->first_missing, Offset(100));
+  EXPECT_EQ(damage->surplus, "");
+}
+
 TEST_F(LogReaderTest, AReadFromBeforeATruncationIsRefusedAlthoughTheOffsetsExistAgain) {
   LogReader reader = Begin(99);
   ASSERT_TRUE(reader.Read(1).ok());

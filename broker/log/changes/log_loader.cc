@@ -269,8 +269,9 @@ absl::Status Loader::OpenOne(Offset base, std::optional<Offset> next) {
   // If the next segment begins at the end of the last valid batch, no records are missing. The
   // bytes between them do not belong to any batch.
   const bool may_be_cut = !next || *next > recovery_point_ || segment->next_offset() >= *next;
-  // Segment::Open() checks no CRC, so a damaged header of the last batch would extend the log.
-  bool has_doubtful_end = false;
+  // Segment::Open() checks no CRC, so a damaged header of the last batch would extend the log, or
+  // make the later segments look like surplus copies.
+  bool has_doubtful_end = next && segment->next_offset() > *next;
   if (!next && segment->sound() && base < recovery_point_ &&
       recovery_point_ < segment->next_offset()) {
     RETURN_IF_ERROR(segment->VisitBatchOf(segment->next_offset() - 1, [&](const BatchHeader& last) {
