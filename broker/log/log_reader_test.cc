@@ -62,29 +62,30 @@ TEST_F(LogReaderTest, AFlippedLeaderEpochIsDamage) {
   EXPECT_EQ(damage->position, second);
 }
 
+// Appends `segments` segments with one record each, and closes the log. Then damages the last
+// offset of the first new segment, and returns the error of opening the log again.
+absl::Status ReopenWithDamagedLastOffset(SimFileSystem& fs, PartitionLog& log, int segments) {
+  const Offset base = log.log_end();
+  for (int i = 0; i < segments; ++i) {
+    log.Roll();
+    EXPECT_TRUE(log.MaintainNow().ok());
+    log_testing::Append(log, {});
+  }
+  EXPECT_TRUE(log.Close().ok());
+  fs.FlipBits(log_testing::PathOf(base, ".log"), kInLastOffsetDelta);
+  return log_testing::TryOpen(fs, log.config(), base + segments, /*clean_stop=*/true).status();
+}
+
 TEST_F(LogReaderTest, ALastBatchThatClaimsTooManyOffsetsDoesNotExtendAClosedLog) {
-  log_->Roll();
-  ASSERT_TRUE(log_->MaintainNow().ok());
-  log_testing::Append(*log_, {});
-  ASSERT_TRUE(log_->Close().ok());
-  fs_.FlipBits(log_testing::PathOf(Offset(100), ".log"), kInLastOffsetDelta);
-  const auto damage = DamageOf(
-      log_testing::TryOpen(fs_, log_->config(), Offset(101), /*clean_stop=*/true).status());
+  const auto damage = DamageOf(ReopenWithDamagedLastOffset(fs_, *log_, 1));
   ASSERT_TRUE(damage);
   EXPECT_EQ(damage->first_missing, Offset(100));
 }
 
-// An operator removes surplus segments, so these must never have the only copy of a record.
+// The error calls a segment "surplus" if other segments contain all its records. The operator then
+// removes that file, so a wrong report would lose records.
 TEST_F(LogReaderTest, ABatchThatClaimsTooManyOffsetsDoesNotMakeLaterSegmentsSurplus) {
-  for (int i = 0; i < 2; ++i) {
-    log_->Roll();
-    ASSERT_TRUE(log_->MaintainNow().ok());
-    log_testing::Append(*log_, {});
-  }
-  ASSERT_TRUE(log_->Close().ok());
-  fs_.FlipBits(log_testing::PathOf(Offset(100), ".log"), kInLastOffsetDelta);
-  const auto damage = DamageOf(
-      log_testing::TryOpen(fs_, log_->config(), Offset(102), /*clean_stop=*/true).status());
+  const auto damage = DamageOf(ReopenWithDamagedLastOffset(fs_, *log_, 2));
   ASSERT_TRUE(damage);
   EXPECT_EQ(damage->first_missing, Offset(100));
   EXPECT_EQ(damage->surplus, "");

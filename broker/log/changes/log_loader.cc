@@ -269,8 +269,8 @@ absl::Status Loader::OpenOne(Offset base, std::optional<Offset> next) {
   // If the next segment begins at the end of the last valid batch, no records are missing. The
   // bytes between them do not belong to any batch.
   const bool may_be_cut = !next || *next > recovery_point_ || segment->next_offset() >= *next;
-  // Segment::Open() checks no CRC, so a damaged header of the last batch would extend the log, or
-  // make the later segments look like surplus copies.
+  // Segment::Open() checks no CRC, so a damaged last batch can claim too many offsets. The log
+  // would then end too late, or the later segments would look like duplicates of this one.
   bool has_doubtful_end = next && segment->next_offset() > *next;
   if (!next && segment->sound() && base < recovery_point_ &&
       recovery_point_ < segment->next_offset()) {

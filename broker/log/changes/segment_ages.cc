@@ -32,7 +32,7 @@ bool HasNewestSegmentAge(const LogFiles& log, Duration age, WallTime now) {
   const int64_t since = log.active_since ? log.active_since->unix_millis() : *first;
   // A wrong timestamp or a corrected clock can put the beginning far into the future. The age is
   // unknown then, and the segment ends, because it might otherwise stay open for years.
-  // `since` can have any value, so a subtraction with it could overflow.
+  // A stored timestamp can be any 64-bit number, so subtracting it from the time could overflow.
   return since <= now.unix_millis() - age.milliseconds() ||
          since >= now.unix_millis() + age.milliseconds();
 }
