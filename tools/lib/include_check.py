@@ -66,8 +66,10 @@ def check(commands, directory, passed):
     files, failed = [file for file in commands if file not in passed], []
     print(f"checking the includes of {len(files)} of {len(commands)} files", flush=True)
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-        for file, is_correct in zip(files, pool.map(compiles, files)):
+        for count, (file, is_correct) in enumerate(zip(files, pool.map(compiles, files)), 1):
             (passed.add if is_correct else failed.append)(file)
+            if count % 50 == 0 or count == len(files):
+                print(f"checked {count} of {len(files)} files; {len(failed)} do not compile alone", flush=True)
     return failed
 
 

@@ -20,7 +20,7 @@ class IncludeCheckTest(unittest.TestCase):
         self.write("b.h", "struct B {};")
         self.write("b.cc", '#include "b.h"\nB b;')
         subprocess.run("git init --quiet && git add . && "
-                       "git -c user.name=a -c user.email=a@example.com commit --quiet -m release",
+                       "git -c user.name=a -c user.email=a@example.com commit --quiet -m checked",
                        shell=True, cwd=self.root, check=True)
         self.commands = commands_by_file(
             [{"arguments": "clang-19 -MD -MF group.d -c group.cc -o group.o".split()}], self.root)
@@ -34,7 +34,7 @@ class IncludeCheckTest(unittest.TestCase):
     def test_the_first_file_of_a_group_needs_no_check(self):
         self.assertEqual(self.commands, {"b.cc": ["clang-19", "-fsyntax-only", "b.cc"]})
 
-    def test_only_the_files_of_the_release_have_passed(self):
+    def test_only_the_files_of_the_commit_have_passed(self):
         self.write("new.cc", "")
         self.assertIn("b.cc", self.passed())
         self.assertNotIn("new.cc", self.passed())
