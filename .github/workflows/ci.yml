@@ -12,7 +12,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
-          # The check of the includes compares with the last release.
+          # The check of the includes compares with an earlier commit.
           fetch-depth: 0
           persist-credentials: false
       - run: docker build --tag conclave-dev --file .devcontainer/Dockerfile tools/lib
