@@ -10,6 +10,7 @@ import os
 import pathlib
 import queue
 import re
+import select
 import socket
 import struct
 import unittest
@@ -294,10 +295,15 @@ class MemoryTest(AttackedCluster):
             self.enterContext(self.kafka("nobody", source))
 
         def native(source):
+            # The broker closes a connection that leaves a ping unanswered for five seconds.
+            for connection in select.select(clients, [], [], 0)[0]:
+                self.receive(connection, clients[connection])
             connection, client = self.http2("nobody", source)
             # A call is the login, without which the broker would soon close the connection.
             self.start_call(connection, client, FETCH, 1, b"")
+            clients[connection] = client
 
+        clients = {}
         for connect in (kafka, native):
             with self.assertRaises(OSError):
                 for _ in range(CONNECTIONS):
